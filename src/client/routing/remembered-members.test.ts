@@ -94,7 +94,7 @@ it('prefers its running cluster to a restored copy at the endpoint', async () =>
   const { store } = await reuseAddress(first);
   const { subjects } = store;
   const restored = { ...subjects, trust: { ...subjects.trust, formerClusterIds: [id] } };
-  vi.spyOn(store, 'subjects', 'get').mockReturnValue(restored);
+  vi.spyOn(store.summary, 'subjects', 'get').mockReturnValue(restored);
   expect(await mokv('get k')).toMatchObject({ ...found, stderr: '' });
   context.cluster.stop();
   expect(await mokv('get k')).toMatchObject({ stdout: 'theirs' });

@@ -1,10 +1,4 @@
-import type { ClientSession } from '../../../src/node/kv/client-sessions.ts';
-import type {
-  Command,
-  CommandOutcome,
-  Query,
-  RequestKey,
-} from '../../../src/node/kv/commands/command.ts';
+import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/commands/command.ts';
 import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
 import { findUnsupportedFeature } from '../../../src/node/kv/commands/command-versions.ts';
 import type { History } from '../../../src/node/kv/history/history.ts';
@@ -13,6 +7,7 @@ import { defaultStateLimits } from '../../../src/node/kv/state-limits.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
+import type { RevokedCertificate } from '../../../src/node/kv/trust.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
 import type { LocalFreshness, RaftStatus } from '../../../src/node/raft/status.ts';
 import { PinnedViews } from '../../../src/node/runtime/memory/pinned-views.ts';
@@ -41,6 +36,8 @@ export class FakeNode implements LocalNode {
   clusterId: string | undefined;
   /** Client addresses by server ID, where they differ from the Raft configuration. */
   readonly clientAddresses = new Map<string, string>();
+  /** The certificates in the node's own CRL. */
+  readonly listed: RevokedCertificate[] = [];
   readonly commands: Command[] = [];
   /** The number of read barriers requested by linearizable reads. */
   barriers = 0;
@@ -155,7 +152,7 @@ export class FakeNode implements LocalNode {
 
   read(actor: Actor): Store {
     actor.reauthorize();
-    return this.#store;
+    return this.summary;
   }
 
   get revision(): number {
@@ -164,14 +161,6 @@ export class FakeNode implements LocalNode {
 
   get barrierTimeMs(): number {
     return this.timeMs;
-  }
-
-  get lastBatchMs(): number {
-    return this.#store.timeMs;
-  }
-
-  get leaseClockMs(): number {
-    return this.#store.leaseClockMs;
   }
 
   get clusterVersion(): number {
@@ -198,14 +187,6 @@ export class FakeNode implements LocalNode {
     return this.#store.get(key);
   }
 
-  hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {
-    return this.#store.hasOverdue(start, end, timeMs);
-  }
-
-  sessions(): Iterable<ClientSession> {
-    return this.#store.sessions();
-  }
-
   view(): StoreView {
     return this.#store.view();
   }
@@ -214,29 +195,13 @@ export class FakeNode implements LocalNode {
     return this.#store.subjects;
   }
 
-  get retention() {
-    return this.#store.retention;
-  }
-
-  viewAt(revision: number): Promise<StoreView | undefined> {
-    return this.pacer.run(this.views.guard((track) => this.#store.stepsToViewAt(revision, track)));
-  }
-
   followChanges(listener: ChangeListener): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 
-  query(query: Query): CommandOutcome {
-    return this.#store.query(query);
-  }
-
   lease(name: number | string): Lease | undefined {
     return this.#store.lease(name);
-  }
-
-  leases(): Iterable<Lease> {
-    return this.#store.leases();
   }
 
   outcomeOf(request: Pick<RequestKey, 'client' | 'sequence'>): CommandOutcome | undefined {

@@ -1,9 +1,11 @@
 import type { History } from '../../../src/node/kv/history/history.ts';
+import type { Store } from '../../../src/node/kv/store.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { requestKeyOf } from '../../../src/node/server/store/sessions.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../src/shared/keys/byte-string.ts';
 import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import { FakeNode } from './fake-node.ts';
+import { withOverrides } from './with-overrides.ts';
 
 /** The store shared by a FakeCluster's servers, with helpers for assertions. */
 export class FakeStore extends FakeNode {
@@ -32,14 +34,16 @@ export class FakeStore extends FakeNode {
     return new Map([...entries].map(([key, item]) => [textOf(key), item]));
   }
 
-  override get history(): History {
-    const known = super.history;
-    return {
+  override get summary(): Store {
+    const store = super.summary;
+    const known = store.history;
+    const history: History = {
       compactedRevision: Math.max(known.compactedRevision, this.compactedRevision),
       compaction: known.compaction,
       since: (revision) => known.since(revision),
       eventsAt: (revision) => known.eventsAt(revision),
     };
+    return this.compactedRevision === 0 ? store : withOverrides(store, { history });
   }
 
   /** Sets binary keys (one byte per character), as the etcd API allows. */

@@ -82,6 +82,7 @@ export interface TestServerOptions {
   readonly node?: FakeNode;
   /** Overrides for the default limits. */
   readonly limits?: Partial<ServiceLimits>;
+  /** Defaults to a large memory pool. */
   readonly pool?: MemoryPool;
   readonly host?: string;
   readonly connectionsPerAddressMax?: number;
@@ -100,7 +101,6 @@ export class TestServer {
   readonly administration = new FakeAdministration();
   readonly inspection = new FakeInspection();
   readonly journal = new Journal(Date.now);
-  readListed: Parameters<typeof snapshotRpcs>[0]['readListed'] = async () => [];
   readonly audit: FakeAudit;
   readonly statistics: Statistics;
   readonly log = new CapturedLog();
@@ -197,7 +197,7 @@ export class TestServer {
         { readSigner: rejectUnmanaged, report: rejectUnmanaged, install: rejectUnmanaged },
         writer,
       ),
-      ...snapshotRpcs({ ...operators, readListed: () => this.readListed() }),
+      ...snapshotRpcs({ ...operators, readListed: async () => this.node.listed }),
       ...accessRpcs(node, this.#access, this.users),
       ...policyRpcs({ node, authorization: this.#access, writer, shared: unsharedState }),
       ...subjectRpcs(node, writer, authority.userSigner, journal),

@@ -205,7 +205,7 @@ it.each([
   server.snapshot = snapshotParts({}, { subjects: [{ name: 'ann' }] });
   await mokv(`snapshot save ${file}`);
   const { stderr } = await mokv(`data restore ${file} ${place} ${flag}`);
-  expect(stderr).toContain('certificates revoked since the backup');
+  expect(stderr).toContain('revoked since the backup');
   await mokv(`data save ${file}2 ${place}`);
   expect(JSON.parse((await mokv(`snapshot inspect ${file}2 -j`)).stdout).users).toBe(users);
 });

@@ -212,7 +212,12 @@ async function restore(
   contents: SnapshotContents,
 ): Promise<void> {
   const { dryRun = false, withUsers = false, discardExisting = false } = run.options;
-  const settings = { dryRun, withUsers, discardExisting, withRevoked: run.options.withRevoked ?? false };
+  const settings = {
+    dryRun,
+    withUsers,
+    discardExisting,
+    withRevoked: run.options.withRevoked ?? false,
+  };
   const label = dryRun ? 'checking' : 'restoring';
   const task = { label, unit: 'bytes', total: contents.fileBytes } as const;
   const progress = createProgress(run, task);

@@ -295,7 +295,7 @@ describe('a snapshot over the API', () => {
   it("revokes what the node's own CRL lists when it restores another cluster's backup", async () => {
     server.node.apply(setUser(0, 'ann'));
     const listed = [{ serial: '0B', user: '', revokedMs: 1, expiresMs: 0 }];
-    server.readListed = async () => listed;
+    server.node.listed.push(...listed);
     await restored(withDigest(recordOf({ header: { format: 1, clusterId: 'f'.repeat(16) } })));
     expect([...server.node.subjects.trust.revocations.values()]).toEqual(listed);
   });
