@@ -26,7 +26,7 @@ describe('lock', () => {
     expect(order).toEqual(['second', 'third']);
     expect(tokens).toEqual([...tokens].sort((a, b) => a - b));
     expect([...context.cluster.store.items.keys()]).toEqual([]);
-    expect([...context.cluster.store.leases()]).toEqual([]);
+    expect([...context.cluster.store.summary.leases()]).toEqual([]);
   });
 
   it('stops waiting when its signal aborts, and leaves the queue', async () => {
@@ -69,7 +69,7 @@ describe('lock', () => {
       context.cluster.store.delete(held.key);
       await expect.poll(() => held.lost.reason?.message).toContain('was deleted');
       await held.release();
-      expect([...context.cluster.store.leases()]).toEqual([]);
+      expect([...context.cluster.store.summary.leases()]).toEqual([]);
     },
   );
 
