@@ -156,9 +156,10 @@ async function* toBlocks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Buff
 export function readSnapshotFile(
   path: string,
   progress: (bytes: number) => void = () => undefined,
+  name = path,
 ): Promise<SnapshotContents> {
   const chunks = readRange(path, 0, Number.POSITIVE_INFINITY);
-  return readSnapshot({ name: path, chunks }, progress);
+  return readSnapshot({ name, chunks }, progress);
 }
 
 /**

@@ -208,6 +208,7 @@ export class EtcdClient implements Disposable {
       this.#token = (await this.#callOnce(authenticate, user)).token;
     } catch (error) {
       // If authentication is disabled, continue without a token, as etcdctl does.
+      // biome-ignore lint/plugin: etcd's errors differ only in their text.
       if (!messageOf(error).endsWith('authentication is not enabled')) throw error;
     }
   }

@@ -24,6 +24,7 @@ export function parseJson(text: string): unknown {
 
 /** For an unexpected character, V8 quotes the surrounding text instead of giving the position. */
 function hasExcerpt(error: unknown): boolean {
+  // biome-ignore lint/plugin: V8's syntax errors differ only in their text.
   return error instanceof SyntaxError && error.message.endsWith('is not valid JSON');
 }
 

@@ -60,8 +60,8 @@ async function restore(run: LocalRun<typeof flags>, file: string): Promise<void>
   const { nodeName, dataDir } = config;
   await rejectUsedDirectory(config);
   tuneGc(config);
-  const { contents, plan } = await withFile(run, file, async (path) => ({
-    contents: await verifySnapshotFile(run, path),
+  const { contents, plan } = await withFile(run, file, async (path, name) => ({
+    contents: await verifySnapshotFile(run, path, name),
     plan: await planRestore(config, readSnapshotData(path), run.options.withUsers),
   }));
   await restoreData(config, plan, file);

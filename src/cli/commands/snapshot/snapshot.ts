@@ -150,7 +150,7 @@ async function* tapParts<Part>(
 
 /** Throws UNHEALTHY if the file is corrupt. */
 async function verifySnapshot(run: LocalRun, file: string): Promise<void> {
-  const contents = await withFile(run, file, (path) => verifySnapshotFile(run, path));
+  const contents = await withFile(run, file, verifySnapshotFile.bind(undefined, run));
   await printResult(run, {
     text: escapeLine(`OK: ${file === '-' ? 'stdin' : file} has ${describeSnapshot(contents)}`),
     record: contentsRecord(contents),
@@ -158,7 +158,7 @@ async function verifySnapshot(run: LocalRun, file: string): Promise<void> {
 }
 
 async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
-  const contents = await withFile(run, file, (path) => verifySnapshotFile(run, path));
+  const contents = await withFile(run, file, verifySnapshotFile.bind(undefined, run));
   const { origin, fileBytes, keyBytes, valueBytes, expiringKeys } = contents;
   const lines = fieldLines({
     from: `${origin.nodeId}, mokv ${origin.version}`,
@@ -181,8 +181,8 @@ async function restoreSnapshot(run: Run<typeof restoreFlags>, file: string): Pro
   if (run.options.withRevoked && !run.options.withUsers)
     throw new MokvError('USAGE', '--with-revoked requires --with-users');
   if (!run.options.dryRun) requireConfirmable(run, 'replacing all keys');
-  await withFile(run, file, async (path) => {
-    const contents = await verifySnapshotFile(run, path);
+  await withFile(run, file, async (path, name) => {
+    const contents = await verifySnapshotFile(run, path, name);
     if (run.options.withUsers && !hasUsers(contents)) throw noUsersToRestore();
     if (!run.options.dryRun && !run.options.yes) await confirmRestore(run, contents);
     await restore(run, path, contents);
@@ -306,10 +306,14 @@ export function usersSchema(z: SchemaParts['z'], when: string) {
 }
 
 /** Reads and verifies a snapshot file. Maps CORRUPT to UNHEALTHY, because here a corrupt file is a failed check. */
-export async function verifySnapshotFile(run: LocalRun, path: string): Promise<SnapshotContents> {
+export async function verifySnapshotFile(
+  run: LocalRun,
+  path: string,
+  name: string,
+): Promise<SnapshotContents> {
   const progress = createProgress(run, { label: 'reading', unit: 'bytes' });
   try {
-    return await readSnapshotFile(path, (bytes) => progress.add(bytes));
+    return await readSnapshotFile(path, (bytes) => progress.add(bytes), name);
   } catch (error) {
     throw hasCode(error, 'CORRUPT') ? wrapError(error, { code: 'UNHEALTHY' }) : error;
   } finally {
@@ -317,19 +321,15 @@ export async function verifySnapshotFile(run: LocalRun, path: string): Promise<S
   }
 }
 
-/** Calls `use` with a path that it can read repeatedly. Spools a stream, or stdin for `-`, to a temporary file. */
+/** Calls `use` with a path that it can read repeatedly, and its name in errors. Spools a stream, or stdin for `-`. */
 export async function withFile<Result>(
   context: CommandContext,
   file: string,
-  use: (path: string) => Promise<Result>,
+  use: (path: string, name: string) => Promise<Result>,
 ): Promise<Result> {
-  if (file !== '-' && !(await isStream(file))) return use(file);
+  if (file !== '-' && !(await isStream(file))) return use(file, file);
   const name = file === '-' ? 'stdin' : file;
-  const readSpooled = (path: string): Promise<Result> =>
-    use(path).catch((error: unknown) => {
-      if (!(error instanceof MokvError && error.message.startsWith(path))) throw error;
-      throw wrapError(error, { message: error.message.replace(path, () => name) });
-    });
+  const readSpooled = (path: string) => use(path, name);
   return withSpooledInput(context, file, (head) => checkMagic(head, name), readSpooled);
 }
 
