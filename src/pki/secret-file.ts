@@ -74,7 +74,9 @@ export function checkKeyPermissions(file: KeyFile, reader: Reader): void {
   });
 }
 
-function modeHint({ path, uid, gid }: KeyFile, reader: Reader): string {
+function modeHint({ path, uid, gid, mode }: KeyFile, reader: Reader): string {
+  if ((mode & 0o777) === 0o777)
+    return `${sh`chmod 600 ${path}`}; if its file system has no permissions, pass --allow-readable-files`;
   if (uid === reader.uid) return String(sh`chmod 600 ${path}`);
   const group = gid === reader.gid ? '' : `${sh`chgrp ${reader.gid} ${path}`} && `;
   return `as root: ${group}${sh`chmod 640 ${path}`}`;

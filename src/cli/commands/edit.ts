@@ -6,6 +6,7 @@ import type { Condition } from '../../client/kv-api.ts';
 import { hintOf, MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
+import { checkPrivateDirectory } from '../../shared/files/private-mode.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { rethrowTemporaryError } from '../../shared/files/temporary-directory.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
@@ -100,6 +101,7 @@ async function withCopy<Result>(
   value: Uint8Array,
   use: (path: string) => Promise<Result>,
 ): Promise<Result> {
+  await checkPrivateDirectory(tmpdir());
   const directory = await mkdtemp(join(tmpdir(), 'mokv-edit-')).catch(
     rethrowTemporaryError(tmpdir()),
   );

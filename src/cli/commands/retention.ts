@@ -224,7 +224,7 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
   });
   await printNote(
     run,
-    'current values are kept; copies of previous values remain in node log and snapshot files, ' +
+    'current values are kept; copies of previous values remain on members until they catch up, ' +
       'in responses cached for request IDs, in backups, and with any client that read them',
     'if the value was a secret, rotate it',
   );

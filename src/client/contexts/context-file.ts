@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
+import { areReadableFilesAllowed } from '../../shared/files/private-mode.ts';
 import { readSmallFileSync } from '../../shared/files/small-file.ts';
 import { decodeText } from '../../shared/formats/text.ts';
 import { sh } from '../../shared/text/hint.ts';
@@ -26,7 +27,8 @@ export async function readContexts(environment: ConnectionEnvironment): Promise<
 export function readContextText(path: string): string | undefined {
   try {
     const { bytes, stats } = readSmallFileSync(path);
-    if ((stats.mode & 0o077) !== 0) throw unsafeModeError(path, stats.mode);
+    if ((stats.mode & 0o077) !== 0 && !areReadableFilesAllowed())
+      throw unsafeModeError(path, stats.mode);
     return decodeText(bytes, path);
   } catch (error) {
     if (isMissingFile(error)) return undefined;

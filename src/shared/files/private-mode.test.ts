@@ -52,6 +52,13 @@ it.each(['--template TEMPLATE:STICK/db.conf', '--dir STICK/keys'])(
   },
 );
 
+it('refuses to edit a value in a temporary file', async () => {
+  await cluster.run('set motd hello');
+  await ignorePermissions();
+  const { stderr } = await cluster.run('edit motd', { environment: { editor: 'true' } });
+  expect(stderr).toContain('[readable-files]');
+});
+
 it('refuses a history file and a temporary directory', async () => {
   await ignorePermissions();
   await expect(History.open(join(stick, 'history'))).rejects.toMatchObject(refused);

@@ -151,6 +151,8 @@ describe('a failed start', () => {
   it('exits 77 for a world-readable key file', async () => {
     await node.start();
     await node.end('SIGTERM');
+    // A managed node would make the key private.
+    await rm(join(home, '.mokv', 'managed.yaml'));
     await chmod(join(home, '.mokv', 'server-key.pem'), 0o644);
     const result = await serve();
     expect([77, 78]).toContain(result.code);
