@@ -58,6 +58,13 @@ const cases = Array.from({ length: 100 }).flatMap(() =>
   forms.map((form) => ({ values: [], ...form(hostileWord(), hostileWord()) })),
 );
 
+// After a space, this value would be refused as a forgotten one.
+cases.push({
+  hint: sh`mokv set k v --note=${'--if-absent'}`,
+  operands: ['k', 'v'],
+  values: ['--if-absent'],
+});
+
 function printed(hint: Hint, program?: string): string {
   return formatStderrMessage('', hint, program).split('\nhint: ')[1]?.slice(0, -1) ?? '';
 }
