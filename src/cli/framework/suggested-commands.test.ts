@@ -55,7 +55,7 @@ const forms = [
 ];
 
 const cases = Array.from({ length: 100 }).flatMap(() =>
-  forms.map((form) => ({ values: [], ...form(hostileWord(), hostileWord()) })),
+  forms.map((form) => ({ values: [] as string[], ...form(hostileWord(), hostileWord()) })),
 );
 
 // After a space, this value would be refused as a forgotten one.
