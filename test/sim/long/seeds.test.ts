@@ -8,6 +8,7 @@ import { seedsFrom } from '../run-seeds.ts';
 const expectedMarks: MarkName[] = [
   'tornWrite',
   'lostWrite',
+  'purgeErased',
   'restartAfterSegmentsWereRemoved',
   'replacedDirectoryStopped',
   'machineReimaged',

@@ -252,8 +252,8 @@ export const mutants: readonly Mutant[] = [
   one('segment removal is off by one entry', `${storage}/segments.ts`, {
     'lowestIndex <= base.index + 1)': 'lowestIndex <= base.index + 2)',
   }),
-  one('a purge leaves the active segment', `${storage}/log-store.ts`, {
-    'if (renewsFiles) await this.#segments.seal();': '',
+  one('a purge erases no files', `${replica}/replica.ts`, {
+    'this.#raft.eraseLog();': 'void 0;',
   }),
   one('a torn frame is treated as corruption', `${storage}/read-segments.ts`, {
     'isTorn && (!isNewest || hasFrameAfter(segment, end))': 'isTorn',
