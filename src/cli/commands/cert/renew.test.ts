@@ -102,7 +102,7 @@ describe('mokv cert renew', () => {
   });
 
   it('renews a revoked certificate only if it is named explicitly', async () => {
-    await cert('revoke', path('alice-client.pem'));
+    await cert('revoke', '--offline', path('alice-client.pem'));
     expect(await statesAfter(80)).toMatchObject({ 'alice-client.pem': 'revoked' });
     expect((await cert('renew', '--force')).stdout).toMatch(/alice-client.pem, .*: revoked/);
     expect((await cert('renew', '--force', path('alice-client.pem'))).stdout).toMatch(/^renewed/);
@@ -111,7 +111,7 @@ describe('mokv cert renew', () => {
   it('also revokes the certificate that a renewal replaced', async () => {
     const held = await read('alice-client.pem');
     await cert('renew', '--force');
-    const { stdout } = await cert('revoke', path('alice-client.pem'), '-o', 'json');
+    const { stdout } = await cert('revoke', '--offline', path('alice-client.pem'), '-o', 'json');
     const renewed = await read('alice-client.pem');
     expect(JSON.parse(stdout).revoked).toEqual([renewed.serialNumber, held.serialNumber]);
   });
@@ -198,12 +198,12 @@ describe('mokv cert rotate-ca', () => {
       return lists.flatMap((list) => [...list.revoked.keys()]);
     };
     const serialOf = async (name: string) => (await read(name)).serialNumber;
-    await cert('revoke', path('alice-client.pem'));
+    await cert('revoke', '--offline', path('alice-client.pem'));
     const alice = await serialOf('alice-client.pem');
     await rotate('trust');
     await rotate('issue');
     expect(await serialOf('alice-client.pem')).toBe(alice);
-    await cert('revoke', path('root-client.pem'));
+    await cert('revoke', '--offline', path('root-client.pem'));
     const [root, oldRoot] = [
       await serialOf('root-client.pem'),
       await serialOf('root-client.pem.old'),
