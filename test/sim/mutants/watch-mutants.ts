@@ -47,15 +47,15 @@ export const watchMutants: readonly Mutant[] = [
     'await poll(Number.POSITIVE_INFINITY, isKnown, limits.pollMs);': '',
   }),
   one('a watch gets COMPACTED for the oldest available revision', watchRpc, {
-    '\n    if (first <= node.history.compactedRevision)':
-      '\n    if (first <= node.history.compactedRevision + 1)',
+    '\n    if (first <= node.summary.history.compactedRevision)':
+      '\n    if (first <= node.summary.history.compactedRevision + 1)',
   }),
   one('an open watch is never notified that its node is stale', `${watch}/watch-hub.ts`, {
     'watch.poll(behind);': 'watch.poll(undefined);',
   }),
   one('a watch is notified of staleness only when there is no leader', status, {
-    'isStale: !isWithinLagLimit(':
-      'isStale: knownLeader(state) === undefined && !isWithinLagLimit(',
+    'isStale: !isWithinLagLimit(state, lagMs':
+      'isStale: knownLeader(state) === undefined && !isWithinLagLimit(state, lagMs',
   }),
   one('a watch does not resume after backpressure clears', `${watch}/watch.ts`, {
     '() => this.#scheduleAgain(),': '() => {},',
