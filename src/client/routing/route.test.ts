@@ -62,6 +62,14 @@ describe('Route', () => {
     );
   });
 
+  it('reports any other error once too', () => {
+    const route = routeOver(['a:1', 'b:1']);
+    route.next();
+    route.next(failed('UNAVAILABLE', 'the node is stopping'));
+    route.next(failed('UNAVAILABLE', 'the node is stopping'));
+    expect(route.summary().message).toBe('the node is stopping');
+  });
+
   it.each(['misfit', 'behind'] as const)(
     'prefers the hint of a %s server to that of one that is down',
     (reason) => {

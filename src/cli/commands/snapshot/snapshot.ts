@@ -121,7 +121,7 @@ function describeReinstated(withRevoked = false): string {
   const what = withRevoked
     ? 'removed users, revoked tokens and old passwords become valid again'
     : 'removed users and permissions come back';
-  return `${what}, and a new cluster may accept credentials that were revoked since the backup`;
+  return `${what}, and in a new cluster, certificates and tokens revoked since the backup may work again`;
 }
 
 async function dismissStoppedBackups(run: Run): Promise<void> {
