@@ -225,7 +225,7 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
   await printNote(
     run,
     'current values are kept; copies of previous values remain on members until they catch up, ' +
-      'in responses cached for request IDs, in backups, and with any client that read them',
+      'in data that was set aside, in backups, and with any client that read them',
     'if the value was a secret, rotate it',
   );
 }

@@ -415,6 +415,13 @@ function withCopiedValue(item: Item): Item {
     : { ...own, leaseAlias: Buffer.from(leaseAlias).toString() };
 }
 
+/** Whether the result has a stored value. */
+export function hasValue(result: CommandOutcome | TransactionResult): boolean {
+  if (result.type === 'txn') return result.results.some(hasValue);
+  const { previous, item, current } = result as { previous?: Item; item?: Item; current?: Item };
+  return (previous ?? item ?? current) !== undefined;
+}
+
 function requestBytes({ outcome }: CompletedRequest): number {
   return overheadBytes + resultBytes(outcome);
 }

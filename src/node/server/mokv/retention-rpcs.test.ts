@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { fixedBudget } from '../../../../test/support/server/quota.ts';
 import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { clusterService, keysService, kvService } from '../../../api/services.ts';
+import { encodeSnapshot } from '../../kv/snapshot/snapshot-writer.ts';
 import { StoreQuota } from '../../runtime/memory/store-quota.ts';
 import { kvMethods } from '../etcd/kv-service.ts';
 
@@ -119,6 +120,24 @@ describe('retained versions', () => {
     };
     expect([await has(true), await has(false)]).toEqual([true, false]);
   });
+});
+
+it('a purge evicts the cached responses that have a value, and no write is applied twice', async () => {
+  await write('k', 'hunter2');
+  const set = (client: string, more: object) =>
+    call(root, kvService.set, { key: 'k', requestId: { client, sequence: 1 }, ...more });
+  const failed = () => set('a', { condition: { absent: true } });
+  const replaced = () => set('b', { value: Buffer.from('new'), returnPrevious: true });
+  const plain = () => set('c', { key: 'other' });
+  for (const send of [failed, replaced, plain]) await send();
+  const isInSnapshot = () =>
+    Buffer.concat([...encodeSnapshot(server.node.summary.state())]).includes('hunter2');
+  expect(isInSnapshot()).toBe(true);
+  await call(root, keysService.purge, { range: { prefix: 'k' } });
+  expect(isInSnapshot()).toBe(false);
+  const { revision } = server.node;
+  expect([(await replaced()).code, (await plain()).code]).toEqual(['UNKNOWN', 'OK']);
+  expect(server.node.revision).toBe(revision);
 });
 
 describe('an increment', () => {

@@ -1,16 +1,18 @@
 import type { MokvError } from '../../../shared/errors.ts';
 import { type ByteString, byteStringOfText, textOf } from '../../../shared/keys/byte-string.ts';
-import type { ClientSession } from '../../kv/client-sessions.ts';
+import { type ClientSession, hasValue } from '../../kv/client-sessions.ts';
 import type { Command, RequestKey } from '../../kv/commands/command.ts';
 import { formatSessionName } from '../../kv/separate-sessions.ts';
 import type { Actor } from '../access/actor.ts';
 import { invalid } from '../errors.ts';
-import type { LocalNode } from '../local-node.ts';
+import { type LocalNode, propose } from '../local-node.ts';
 
 export const limits = {
   clientNameBytesMax: 64,
   /** Maximum sessions in one response. */
   listMax: 1000,
+  /** Maximum sessions whose responses are evicted in one log entry. */
+  evictionsMax: 1000,
 } as const;
 
 /** A client-assigned ID that makes a request idempotent. */
@@ -65,6 +67,24 @@ export function validateRequestKey({
  */
 function prefixOf(user: string): string {
   return `${byteStringOfText(user)}\0`;
+}
+
+/**
+ * Evicts every cached response that has a value, since a response does not say which key the value belongs to. Each
+ * command acknowledges its own request ID, as only the node can, so it is never executed. A retry then gets
+ * OUTCOME_UNKNOWN, and is not applied again.
+ */
+export async function evictValues(node: LocalNode, actor: Actor): Promise<void> {
+  const slices = node.pacer.slices('bulk');
+  const evict = (request: RequestKey): Promise<unknown> =>
+    propose(node, actor, { type: 'txn', compares: [], success: [], failure: [], request });
+  const requests: RequestKey[] = [];
+  for (const { client, requests: cached } of node.read(actor).sessions()) {
+    const { sequence } = cached.findLast(({ outcome }) => hasValue(outcome)) ?? {};
+    if (sequence !== undefined) requests.push({ client, sequence, firstOpen: sequence + 1 });
+    if (slices.isOver()) await slices.next();
+  }
+  while (requests.length > 0) await Promise.all(requests.splice(-limits.evictionsMax).map(evict));
 }
 
 export interface SessionList {

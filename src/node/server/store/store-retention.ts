@@ -6,6 +6,7 @@ import type { Caller } from '../access/caller.ts';
 import { invalid } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import { expectOutcome, type Outcome } from './outcomes.ts';
+import { evictValues } from './sessions.ts';
 import { checkKeySize } from './store-limits.ts';
 import type { StoreReads } from './store-reads.ts';
 import type { StoreWrites } from './store-writes.ts';
@@ -55,6 +56,9 @@ export class StoreRetention {
   }
 
   async purge(caller: Caller, { start, end }: KeyRange): Promise<Outcome<'forgotten'>> {
+    // First, so that the snapshot that follows the purge has none of them.
+    await this.#deps.reads.barrier();
+    await evictValues(this.#deps.node, caller);
     const outcome = await this.#deps.writes.propose(caller, { type: 'purge', start, end });
     return expectOutcome(outcome, 'forgotten');
   }
