@@ -69,7 +69,7 @@ async function diagnosePlaintext(
     case 'answered':
       if (isHttp2(result)) return undefined;
       if (await isTlsServer(endpoint)) {
-        const hint = `remove ${optionNames.plainText} and specify your certificates`;
+        const hint = `remove ${optionNames.plainText} or MOKV_INSECURE, and specify your certificates`;
         return incompatibleError(address, 'the server requires TLS', hint);
       }
       return result.type === 'closed'

@@ -58,7 +58,7 @@ describe('a client without TLS', () => {
     expect(await failureOf(await plainClient(secure.endpoint))).toMatchObject({
       code: 'UNAVAILABLE',
       message: `cannot connect to ${secure.endpoint}: the server requires TLS`,
-      hint: 'remove tls: false and specify your certificates',
+      hint: 'remove tls: false or MOKV_INSECURE, and specify your certificates',
     });
     secure.stop();
   });

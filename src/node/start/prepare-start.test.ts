@@ -34,13 +34,20 @@ describe('MOKV_INSECURE', () => {
       for (const flags of [{}, { 'config-file': config }]) {
         await expect(start(await inherit(flags), home.log)).rejects.toMatchObject({
           code: 'CONFIG',
-          message: expect.stringContaining('has been served with TLS'),
+          message: expect.stringContaining('belongs to a node with TLS'),
         });
       }
     }
     await writeFile(config, 'insecure: true\n');
     for (const flags of [{ insecure: true }, { 'config-file': config }])
       expect(await prepareStart(await inherit(flags), home.log)).toEqual([]);
+  });
+
+  it('is refused for a node that was set up with TLS, and has not started yet', async () => {
+    await home.init();
+    await expect(prepareStart(await inherit(), home.log)).rejects.toThrow('a node with TLS');
+    const elsewhere = await inherit({ 'data-dir': home.path('other') });
+    expect(await prepareStart(elsewhere, home.log)).toEqual([]);
   });
 
   it('is enough for a data directory that has never had TLS', async () => {

@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
@@ -11,6 +11,7 @@ import { checkTlsFiles } from '../config/check-tls-files.ts';
 import { type ConfigKeyName, tlsFileKeys } from '../config/config-keys.ts';
 import { withConfigSource } from '../config/error-source.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
+import { readManagedEntries } from '../config/managed-file.ts';
 import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
 import { holdWarnings } from '../config/warnings.ts';
@@ -104,11 +105,17 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
   if (config.bootstrap) await checkEmptyInputs(loaded, log);
 }
 
-/** The variable may have been exported for a client. Only a node that runs with TLS saves a copy of its policy. */
-async function rejectInheritedInsecure({ config, sources }: LoadedConfig): Promise<void> {
-  if (config.security !== undefined || sources.insecure.type !== 'environment') return;
-  if (!(await exists(policyCopyPath(config.dataDir)))) return;
-  const message = `MOKV_INSECURE would disable TLS for ${config.dataDir}, which has been served with TLS`;
+/** The variable may have been exported for a client. Only a node with TLS has a copy of its policy, or managed.yaml. */
+async function rejectInheritedInsecure({ config, values, sources }: LoadedConfig): Promise<void> {
+  const { security, dataDir } = config;
+  if (security !== undefined || sources.insecure.type !== 'environment') return;
+  const certDir = values['cert-dir'];
+  const managed = certDir ? await readManagedEntries(certDir) : undefined;
+  const isManaged = managed?.some(
+    ({ key, value }) => key === 'data-dir' && resolve(certDir, `${value}`) === dataDir,
+  );
+  if (!isManaged && !(await exists(policyCopyPath(dataDir)))) return;
+  const message = `MOKV_INSECURE would disable TLS for ${dataDir}, which belongs to a node with TLS`;
   throw new MokvError('CONFIG', message, {
     hint: 'unset MOKV_INSECURE; to give anyone full access to this data, pass --insecure or set insecure in the config file',
   });

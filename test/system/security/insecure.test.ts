@@ -109,7 +109,7 @@ describe('a node with TLS', () => {
       stdout: '',
       stderr: [
         `mokv: cannot connect to ${node.endpoint}: the server requires TLS`,
-        'hint: remove --insecure and specify your certificates\n',
+        'hint: remove --insecure or MOKV_INSECURE, and specify your certificates\n',
       ].join('\n'),
     });
     expect(await node.run(['exists', 'k'])).toMatchObject({ code: 3 });

@@ -119,6 +119,12 @@ describe('restore', () => {
     },
   );
 
+  it('marks the data of a node with TLS, so that MOKV_INSECURE cannot open it', async () => {
+    await runCommand(['cert', 'init'], { environment: { home } });
+    await restore(backup, join(home, 'new'));
+    expect(await readdir(join(home, 'new'))).toContain('last-policy.csv');
+  });
+
   it('rejects a corrupt file without creating a directory', async () => {
     const bytes = readFileSync(backup);
     bytes[bytes.length >> 1] = ~(bytes[bytes.length >> 1] ?? 0);

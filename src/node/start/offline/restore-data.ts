@@ -1,8 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { clusterVersions, newClusterId } from '../../../shared/cluster/cluster-identity.ts';
-import { MokvError, withHint } from '../../../shared/errors.ts';
+import { ignoreMokvError, MokvError, withHint } from '../../../shared/errors.ts';
 import { checkPrivateDirectory } from '../../../shared/files/private-mode.ts';
+import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
@@ -13,10 +14,11 @@ import type { StateView } from '../../kv/store-state.ts';
 import { noSubjects, withRestoredAccess } from '../../kv/subjects.ts';
 import { markRestored } from '../../membership/restored-node.ts';
 import { readUnenforcedCrl } from '../../security/tls/revocations.ts';
+import { policyCopyPath } from '../../server/access/rule-files.ts';
 import { accessToRestore } from '../../server/administration/backup-reader.ts';
 import { withListed } from '../../server/administration/restored-credentials.ts';
 import { checkDirectory } from '../../storage/check-access.ts';
-import { exists, prepareDirectoryLikeParent } from '../../storage/directory.ts';
+import { exists, prepareDirectoryLikeParent, writeDataFile } from '../../storage/directory.ts';
 import { diskError } from '../../storage/disk-error.ts';
 import { rejectForeignData } from '../../storage/node-file.ts';
 import { dataParts } from '../../storage/set-aside.ts';
@@ -32,7 +34,7 @@ import { type Recovery, writeOfflineAuditRecord } from './recover-data.ts';
  */
 const start = { index: 2, term: 1 } as const;
 
-type RestoredNode = Pick<NodeConfig, 'dataDir' | 'nodeName' | 'advertised'>;
+type RestoredNode = Pick<NodeConfig, 'dataDir' | 'nodeName' | 'advertised' | 'security'>;
 
 /** Rejects with ALREADY_EXISTS if a node has ever used the directory. Unrelated files are allowed. */
 export async function rejectUsedDirectory({ dataDir, nodeName }: RestoredNode): Promise<void> {
@@ -47,7 +49,7 @@ export async function rejectUsedDirectory({ dataDir, nodeName }: RestoredNode): 
 
 /** Plans a new single-node cluster from a verified backup, without writing anything. */
 export async function planRestore(
-  config: RestoredNode & Pick<NodeConfig, 'security'>,
+  config: RestoredNode,
   data: AsyncIterable<Uint8Array>,
   withUsers = false,
 ): Promise<Recovery> {
@@ -88,7 +90,7 @@ async function readBackup(
 
 /** Initializes an empty data directory with the planned cluster. On failure, the directory is emptied again. */
 export async function restoreData(
-  { dataDir, nodeName }: RestoredNode,
+  { dataDir, nodeName, security }: RestoredNode,
   plan: Recovery,
   file: string,
 ): Promise<void> {
@@ -101,6 +103,10 @@ export async function restoreData(
     if (!firstStart) throw notEmptyError(dataDir);
     try {
       await markRestored(dataDir, plan.cluster.id);
+      // As at a start with TLS, so that an inherited MOKV_INSECURE cannot open the restored keys.
+      const policy =
+        security && (await readSmallFile(security.acl.policyFile).catch(ignoreMokvError));
+      if (policy) await writeDataFile(policyCopyPath(dataDir), policy.bytes);
       await writeCluster(storage, plan);
     } catch (error) {
       for (const part of dataParts) await rm(join(dataDir, part), { recursive: true, force: true });
