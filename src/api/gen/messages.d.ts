@@ -8616,8 +8616,8 @@ export namespace mokv {
             /** RestoreSnapshotResponse keepsVersions */
             keepsVersions?: (boolean|null);
 
-            /** RestoreSnapshotResponse stillRevoked */
-            stillRevoked?: (number|null);
+            /** RestoreSnapshotResponse revoked */
+            revoked?: (string[]|null);
         }
 
         /** Represents a RestoreSnapshotResponse. */
@@ -8641,8 +8641,8 @@ export namespace mokv {
             /** RestoreSnapshotResponse keepsVersions. */
             keepsVersions: boolean;
 
-            /** RestoreSnapshotResponse stillRevoked. */
-            stillRevoked: number;
+            /** RestoreSnapshotResponse revoked. */
+            revoked: string[];
 
             /**
              * Creates a new RestoreSnapshotResponse instance using the specified properties.

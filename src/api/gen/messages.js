@@ -24172,7 +24172,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [keys] RestoreSnapshotResponse keys
              * @property {number|null} [keysBefore] RestoreSnapshotResponse keysBefore
              * @property {boolean|null} [keepsVersions] RestoreSnapshotResponse keepsVersions
-             * @property {number|null} [stillRevoked] RestoreSnapshotResponse stillRevoked
+             * @property {Array.<string>|null} [revoked] RestoreSnapshotResponse revoked
              */
 
             /**
@@ -24183,6 +24183,7 @@ export const mokv = $root.mokv = (() => {
              * @param {mokv.v1.IRestoreSnapshotResponse=} [properties] Properties to set
              */
             const RestoreSnapshotResponse = function (properties) {
+                this.revoked = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -24222,12 +24223,12 @@ export const mokv = $root.mokv = (() => {
             RestoreSnapshotResponse.prototype.keepsVersions = false;
 
             /**
-             * RestoreSnapshotResponse stillRevoked.
-             * @member {number} stillRevoked
+             * RestoreSnapshotResponse revoked.
+             * @member {Array.<string>} revoked
              * @memberof mokv.v1.RestoreSnapshotResponse
              * @instance
              */
-            RestoreSnapshotResponse.prototype.stillRevoked = 0;
+            RestoreSnapshotResponse.prototype.revoked = $util.emptyArray;
 
             /**
              * Creates a new RestoreSnapshotResponse instance using the specified properties.
@@ -24265,8 +24266,9 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.keysBefore);
                 if (message.keepsVersions != null && $Object.hasOwnProperty.call(message, "keepsVersions"))
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.keepsVersions);
-                if (message.stillRevoked != null && $Object.hasOwnProperty.call(message, "stillRevoked"))
-                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.stillRevoked);
+                if (message.revoked != null && message.revoked.length)
+                    for (let i = 0; i < message.revoked.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.revoked[i]);
                 return writer;
             };
 
@@ -24332,9 +24334,11 @@ export const mokv = $root.mokv = (() => {
                             continue;
                         }
                     case 5: {
-                            if (wireType !== 0)
+                            if (wireType !== 2)
                                 break;
-                            message.stillRevoked = reader.uint32();
+                            if (!(message.revoked && message.revoked.length))
+                                message.revoked = [];
+                            message.revoked.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -37,7 +37,7 @@ export interface Snapshot {
 interface RestoreOptions extends CallOptions {
   readonly dryRun?: boolean;
   readonly withUsers?: boolean;
-  readonly withRevoked?: boolean;
+  readonly withRevoked?: boolean | undefined;
   readonly discardExisting?: boolean;
 }
 
@@ -270,7 +270,7 @@ export class ClusterClient {
   /**
    * Replaces all keys with the snapshot's contents. Nothing changes if the data does not match the snapshot's digest.
    * `withUsers` also replaces users and roles. Tokens and passwords that the cluster has revoked or changed stay
-   * invalid, unless `withRevoked` is set.
+   * invalid, unless `withRevoked` is true. For a related cluster's backup that may have some, it must be true or false.
    *
    * Use `discardExisting` if the snapshot does not fit in memory alongside the existing data. It performs a dry run and
    * then clears the store, which stays empty until the restore finishes. If the restore fails, the store is left empty.
@@ -295,7 +295,7 @@ export class ClusterClient {
       dryRun,
       size: snapshot.size ?? null,
       discardExisting: discardExisting || null,
-      withRevoked: withRevoked || null,
+      withRevoked: withRevoked ?? null,
     };
     const start = withUsers ? { startWithUsers: settings } : { start: settings };
     const upload = {

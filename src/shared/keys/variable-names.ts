@@ -1,4 +1,5 @@
 import { MokvError } from '../errors.ts';
+import { listSome } from '../text/quantity.ts';
 import { quoted } from '../text/quoted.ts';
 
 const limits = { namesShown: 5 } as const;
@@ -36,9 +37,7 @@ export function describeRenamed(
     return spelled !== name && (isMixed || isProxy) ? [`${spelled} -> ${name}`] : [];
   });
   if (renamed.length === 0) return undefined;
-  const more = renamed.length - limits.namesShown;
-  const shown = renamed.slice(0, limits.namesShown).join(', ');
-  return `names converted to uppercase: ${shown}${more > 0 ? `, and ${more} more` : ''}`;
+  return `names converted to uppercase: ${listSome(renamed, limits.namesShown)}`;
 }
 
 /**

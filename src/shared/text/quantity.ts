@@ -43,6 +43,12 @@ export function count(number: number, noun: string): string {
   return number === 1 ? `1 ${noun}` : `${number} ${noun}s`;
 }
 
+/** Lists the first few items, and counts the rest. */
+export function listSome(items: readonly string[], max = 5): string {
+  const more = items.length > max ? `, and ${items.length - max} more` : '';
+  return items.slice(0, max).join(', ') + more;
+}
+
 export function entriesText(number: number): string {
   return number === 1 ? '1 entry' : `${number} entries`;
 }

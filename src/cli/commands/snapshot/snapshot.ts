@@ -10,7 +10,7 @@ import { runWithRestarts } from '../../../client/run-with-restarts.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { isStream } from '../../../shared/files/stream-file.ts';
-import { count, formatBytes } from '../../../shared/text/quantity.ts';
+import { count, formatBytes, listSome } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { withClient, withTransferClient } from '../../framework/arguments/connection-options.ts';
@@ -36,6 +36,10 @@ import {
 const restoreFlags = [
   flag('--with-users', 'also replace users, roles, passwords and tokens'),
   flag('--with-revoked', 'with --with-users, reinstate revoked tokens and old passwords'),
+  flag(
+    '--without-revoked',
+    "with --with-users, leave them out of a related cluster's backup too",
+  ).conflicts('withRevoked'),
   flag(
     '--discard-existing',
     'empty the store first to free space; it stays empty if the restore fails',
@@ -102,7 +106,10 @@ export const command: GroupDeclaration = {
           keys_before: z.number(),
           dry_run: z.boolean(),
           ...usersSchema(z, 'only with --with-users'),
-          still_revoked: z.number().optional().describe('tokens and passwords that were left out'),
+          revoked: z
+            .array(z.string())
+            .optional()
+            .describe('tokens and passwords that were left out, or reinstated by --with-revoked'),
         }),
       action: restoreSnapshot,
     }),
@@ -178,8 +185,8 @@ async function inspectSnapshot(run: LocalRun, file: string): Promise<void> {
 
 /** Verifies the whole file before prompting the user or sending any data. */
 async function restoreSnapshot(run: Run<typeof restoreFlags>, file: string): Promise<void> {
-  if (run.options.withRevoked && !run.options.withUsers)
-    throw new MokvError('USAGE', '--with-revoked requires --with-users');
+  if ((run.options.withRevoked || run.options.withoutRevoked) && !run.options.withUsers)
+    throw new MokvError('USAGE', '--with-revoked and --without-revoked require --with-users');
   if (!run.options.dryRun) requireConfirmable(run, 'replacing all keys');
   await withFile(run, file, async (path, name) => {
     const contents = await verifySnapshotFile(run, path, name);
@@ -212,11 +219,12 @@ async function restore(
   contents: SnapshotContents,
 ): Promise<void> {
   const { dryRun = false, withUsers = false, discardExisting = false } = run.options;
+  const withRevoked = run.options.withoutRevoked ? false : run.options.withRevoked;
   const settings = {
     dryRun,
     withUsers,
     discardExisting,
-    withRevoked: run.options.withRevoked ?? false,
+    withRevoked,
   };
   const label = dryRun ? 'checking' : 'restoring';
   const task = { label, unit: 'bytes', total: contents.fileBytes } as const;
@@ -232,21 +240,18 @@ async function restore(
   const response = await withTransferClient(run, ({ cluster }, call) =>
     cluster.restoreSnapshot(snapshot, { ...call, ...settings }),
   ).finally(() => progress.end());
-  const { revision, keys, keysBefore, stillRevoked } = response;
+  const { revision, keys, keysBefore, revoked } = response;
   const text = dryRun
     ? `would replace ${count(keysBefore, 'key')} by ${count(keys, 'key')} of revision ${contents.origin.revision}`
     : `OK rev ${revision}: ${count(keys, 'key')} in place of ${keysBefore}`;
   const record = { rev: revision, keys, keys_before: keysBefore, dry_run: dryRun };
   await printRestored(run, contents, {
     lines: [text],
-    record: { ...record, ...(withUsers && { still_revoked: stillRevoked }) },
+    record: { ...record, ...(withUsers && { revoked }) },
   });
-  if (stillRevoked > 0) {
-    await printNote(
-      run,
-      `without ${count(stillRevoked, 'credential')} that this cluster has revoked or changed since the backup`,
-      'create new tokens and passwords, or restore again with --with-revoked',
-    );
+  if (revoked.length > 0) {
+    const fate = withRevoked ? 'become valid' : 'stay invalid';
+    await printNote(run, `credentials that were revoked or changed ${fate}: ${listSome(revoked)}`);
   }
   // Restoring key versions needs cluster version 6.
   if (!response.keepsVersions) {

@@ -1,6 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { count } from '../../../shared/text/quantity.ts';
-import type { Subject, Subjects } from '../../kv/subjects.ts';
+import { listSome } from '../../../shared/text/quantity.ts';
+import type { Subject, Subjects, Token } from '../../kv/subjects.ts';
 import { type RevokedCertificate, type Trust, withTrustChange } from '../../kv/trust.ts';
 import { limits } from './revocation-changes.ts';
 
@@ -16,39 +16,47 @@ interface Cluster {
 }
 
 /**
- * Removes from a backup the tokens and passwords that the cluster has withdrawn since, and counts them. A revocation
- * leaves no record, but the cluster once had everything in its own backup, so what it lacks now was withdrawn.
- * @throws CONDITION_FAILED if the users are from a related cluster, where the same credentials may simply be newer
+ * Finds the backup's tokens and passwords that the cluster has withdrawn since, and leaves them out unless
+ * `withRevoked`. A revocation leaves no record, but the cluster once had everything in its own backup, so what it lacks
+ * now was withdrawn.
+ * @throws CONDITION_FAILED if they are from a related cluster, where they may simply be newer, and `withRevoked` is unset
  */
-export function withoutWithdrawn<Backup extends BackedUpAccess>(
+export function planCredentials<Backup extends BackedUpAccess>(
   backup: Backup,
   { id, subjects: { byName, trust } }: Cluster,
-): { readonly backup: Backup; readonly withdrawn: number } {
+  withRevoked: boolean | undefined,
+): { readonly backup: Backup; readonly revoked: string[] } {
   const currentOf = ({ name, createdMs }: Subject): Subject | undefined =>
     byName.get(name)?.createdMs === createdMs ? byName.get(name) : undefined;
   const isOwn = backup.clusterId === id;
   const isRelated =
     trust.formerClusterIds.includes(backup.clusterId) || backup.subjects.some(currentOf);
-  if (!isOwn && !isRelated) return { backup, withdrawn: 0 };
-  let withdrawn = 0;
+  const revoked: string[] = [];
+  if (!isOwn && !isRelated) return { backup, revoked };
   const subjects = backup.subjects.map((user) => {
     const { tokens: held = [], passwordHash = '' } = currentOf(user) ?? {};
-    const tokens = user.tokens.filter(({ hash }) => held.some((token) => token.hash === hash));
+    const isHeld = ({ hash }: Token): boolean => held.some((token) => token.hash === hash);
+    for (const token of user.tokens)
+      if (!isHeld(token)) revoked.push(`token ${token.id} of ${user.name}`);
     const isChanged = user.passwordHash !== '' && user.passwordHash !== passwordHash;
-    withdrawn += user.tokens.length - tokens.length + Number(isChanged);
-    return { ...user, tokens, ...(isChanged && { passwordHash }) };
+    if (isChanged) revoked.push(`password of ${user.name}`);
+    return { ...user, tokens: user.tokens.filter(isHeld), ...(isChanged && { passwordHash }) };
   });
-  if (!isOwn && withdrawn > 0) throw unknownCredentialsError(withdrawn);
+  if (withRevoked) return { backup, revoked };
+  if (!isOwn && withRevoked === undefined && revoked.length > 0)
+    throw unknownCredentialsError(revoked);
   // `token disable` withdraws all of them at once.
   const acceptsTokens = backup.trust.acceptsTokens && trust.acceptsTokens;
-  return { backup: { ...backup, subjects, trust: { ...backup.trust, acceptsTokens } }, withdrawn };
+  return { backup: { ...backup, subjects, trust: { ...backup.trust, acceptsTokens } }, revoked };
 }
 
-function unknownCredentialsError(total: number): MokvError {
+function unknownCredentialsError(revoked: readonly string[]): MokvError {
   return new MokvError(
     'CONDITION_FAILED',
-    `the backup has ${count(total, 'credential')} (tokens and passwords) that this cluster may have revoked`,
-    { hint: 'nothing was changed; add --with-revoked to make them valid, or omit --with-users' },
+    `the backup has credentials that this cluster may have revoked: ${listSome(revoked)}`,
+    {
+      hint: 'nothing was changed; add --without-revoked to leave them out, or --with-revoked to make them valid',
+    },
   );
 }
 

@@ -30,7 +30,7 @@ describe('a snapshot over the API', () => {
     parts: readonly Part[],
     dryRun = false,
     start = 'start',
-    withRevoked = false,
+    withRevoked: boolean | null = null,
   ) {
     const client = await server.connectAs('root');
     const requests = parts.map(({ data, digest }) =>
@@ -263,7 +263,9 @@ describe('a snapshot over the API', () => {
 
     it('restores the users and their rules, but no withdrawn token or password', async () => {
       const { response } = await restored(parts, false, 'startWithUsers');
-      expect(response?.stillRevoked).toBe(4);
+      expect(response?.revoked).toEqual(
+        ['ann', 'eve'].flatMap((name) => [`token id of ${name}`, `password of ${name}`]),
+      );
       expect(['ann', 'bob', 'eve'].map(user)).toEqual([
         ann,
         someUser('bob'),
@@ -284,8 +286,11 @@ describe('a snapshot over the API', () => {
       const backupOf = (one: Subject) =>
         withDigest(recordOf({ header: { ...header, subjects: { subjects: [one] } } }));
       const refused = await restored(backupOf(someUser('ann')), false, 'startWithUsers');
-      expect(JSON.stringify(refused)).toContain('that this cluster may have revoked');
+      expect(JSON.stringify(refused)).toContain('may have revoked: token id of ann');
       expect(server.node.subjects).toBe(before);
+      await restored(backupOf(someUser('ann')), false, 'startWithUsers', false);
+      expect(user('ann')).toEqual(ann);
+      header.clusterId = 'e'.repeat(16);
       const namesake = { ...someUser('ann'), createdMs: 1 };
       await restored(backupOf(namesake), false, 'startWithUsers');
       expect(user('ann')).toEqual(namesake);

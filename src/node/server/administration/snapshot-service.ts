@@ -29,7 +29,7 @@ import {
   malformedSnapshotError,
 } from './backup-reader.ts';
 import { createRestoreStep, type RestoreStep } from './restore-steps.ts';
-import { withListed, withoutWithdrawn } from './restored-credentials.ts';
+import { planCredentials, withListed } from './restored-credentials.ts';
 import { keepCertificateRecords, revokeDroppedUsers } from './revocation-changes.ts';
 import { saveSnapshot } from './save-snapshot.ts';
 
@@ -109,7 +109,7 @@ class Restore {
   /** Undefined until the start message arrives. */
   isDryRun: boolean | undefined;
   withUsers = false;
-  #withRevoked = false;
+  #withRevoked: boolean | undefined;
   #expectedDigest: Buffer | undefined;
   /** The cluster version that determines which features the restore commands may use. */
   #version: number = clusterVersions.first;
@@ -153,25 +153,22 @@ class Restore {
     await this.#stage();
     await this.#staging;
     // After the last wait, so that it sees the latest revocations.
-    const { access, stillRevoked } = await this.#planAccess(backup);
+    const { access, revoked } = await this.#planAccess(backup);
     const keepsVersions = this.#keepsVersions;
-    const response = { keys: backup.keys, keysBefore, keepsVersions, stillRevoked };
+    const response = { keys: backup.keys, keysBefore, keepsVersions, revoked };
     if (this.isDryRun) return { ...response, revision };
     return { ...response, revision: await this.#finishRestore(backup, access) };
   }
 
-  async #planAccess(
-    saved: BackupSummary,
-  ): Promise<{ access: RestoredAccess; stillRevoked: number }> {
+  async #planAccess(saved: BackupSummary): Promise<{ access: RestoredAccess; revoked: string[] }> {
     const node = this.#node;
     const id = node.read(this.#call.caller).view().cluster?.id;
     const isOwn = saved.clusterId === id;
     const listed = isOwn ? [] : await this.#readListed();
     if (this.withUsers) await node.readBarrier();
-    const { backup, withdrawn } =
-      this.withUsers && !this.#withRevoked
-        ? withoutWithdrawn(saved, { id, subjects: node.summary.subjects })
-        : { backup: saved, withdrawn: 0 };
+    const { backup, revoked } = this.withUsers
+      ? planCredentials(saved, { id, subjects: node.summary.subjects }, this.#withRevoked)
+      : { backup: saved, revoked: [] };
     const source = {
       subjects: backup.subjects,
       trust: withListed(backup.trust, listed),
@@ -180,7 +177,7 @@ class Restore {
     };
     const { versionHolders } = node.status().raft;
     const access = accessToRestore(source, this.withUsers, this.#version, versionHolders);
-    return { access, stillRevoked: withdrawn };
+    return { access, revoked };
   }
 
   async #begin(start: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
@@ -189,7 +186,7 @@ class Restore {
     const node = this.#node;
     this.isDryRun = dryRun ?? false;
     this.withUsers = withUsers;
-    this.#withRevoked = withRevoked ?? false;
+    this.#withRevoked = withRevoked ?? undefined;
     this.#discardsStore = discardExisting ?? false;
     // Set this first so that failed restores are audited with these details too.
     this.#call.record.auditDetail = auditedOptions(start, withUsers);
