@@ -7,7 +7,9 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseInvitation } from '../../src/api/invitation-token.ts';
 import { ClientPool } from '../../src/cli/framework/client-pool.ts';
 import { formatAccess, parseAccess } from '../../src/client/contexts/access-file.ts';
+import { readConnectionEnvironment } from '../../src/client/contexts/connection-environment.ts';
 import { parseContexts } from '../../src/client/contexts/parse-contexts.ts';
+import { resolveConnection } from '../../src/client/contexts/resolve-connection.ts';
 import { type ConnectOptions, connect } from '../../src/client/index.ts';
 import type { KvClient } from '../../src/client/kv-client.ts';
 import { loadConfig } from '../../src/node/config/load-config.ts';
@@ -55,6 +57,8 @@ beforeAll(async () => {
       'log-level': 'debug',
       'client-auth': 'certificate,token',
       'audit-file': join(home, 'audit.log'),
+      'backup-command': `true ${canary}`,
+      'backup-dir': join(home, 'backups'),
       'audit-reads': '*',
       'audit-writes': '*',
     },
@@ -412,14 +416,37 @@ describe.each([
   });
 });
 
+it.each([
+  ['set', 'k', pem],
+  ['set', 'k', `-${canary}`],
+  ['set', 'k', `@${canary}`],
+  ['get', 'k', `--tokn=${canary}`],
+  ['user', 'add', 'zed', canary],
+  ['txn', `{"then":[{"set":{"key":"k","value":"${canary}"}}]}`],
+  ['batch', `set k ${canary}`],
+  ['member', 'remove', token, '-y'],
+])('a misplaced secret is not repeated by %s %s', async (...words) => {
+  const stderr = await command(words).then(() => expect.unreachable(), show);
+  expect(stderr).not.toMatch(anyPiece);
+});
+
+it('the library does not repeat a credential that is given as the context', async () => {
+  const environment = { ...readConnectionEnvironment(), home, configHome: home, context: access };
+  const error = await resolveConnection(environment, {}).then(() => expect.unreachable(), show);
+  expect(error).not.toMatch(anyPiece);
+});
+
 it('leaves none of this in the log, the events and the audit log', async () => {
   await anonymous.ask('/v3/auth/authenticate', { name: 'ann', password: canary });
   await kv.set('last', canary);
   const audit = () => readFileSync(join(home, 'audit.log'), 'utf8');
   await expect.poll(audit).toContain('"last"');
   const events = await runAgainst(node, 'events -j', { clients });
-  const records = [show(logged), events.stdout, audit()];
-  expect(records).toEqual(['debug', 'leader', 'ann'].map((word) => expect.stringContaining(word)));
+  const info = await runAgainst(node, 'node info -j', { clients });
+  const records = [show(logged), events.stdout, audit(), info.stdout];
+  expect(records).toEqual(
+    ['debug', 'leader', 'ann', 'backup-command'].map((word) => expect.stringContaining(word)),
+  );
   // A mutation can make the canary part of a key's name.
   const lines = records
     .join('\n')

@@ -1,7 +1,7 @@
 import { createReadStream, openSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
-import { commandContext } from '../../../test/support/cli/command-run.ts';
+import { commandContext, runCommand } from '../../../test/support/cli/command-run.ts';
 import { run } from '../dispatch.ts';
 
 const cluster = commandsForEachTest();
@@ -37,4 +37,9 @@ it('a REPL command reports a missing value if stdin was already consumed', async
     stderr: expect.stringContaining('missing value for key "b"'),
   });
   expect(cluster.store.applied).toEqual(['set a 1']);
+});
+
+it('keeps the flags in a suggested command', async () => {
+  const { stderr } = await runCommand('-c adm set pw a b --if-absent --ttl 1h'.split(' '));
+  expect(stderr).toContain("mokv set --context adm --if-absent --ttl 1h pw 'a b'");
 });

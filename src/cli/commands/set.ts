@@ -4,7 +4,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { checkKey, checkText } from '../../shared/keys/check-key.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
-import { advice, type Hint, sh } from '../../shared/text/hint.ts';
+import { advice, type Hint, mokvCommand, sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { slashVariantRisk } from '../advice/slash-hint.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -125,7 +125,7 @@ async function spellingRisk(run: Run, key: string, typed = ''): Promise<Risk | u
   }
   if (/^\{\w+:.*\}$/.test(typed)) {
     const message = 'the shell may have removed double quotes from the value';
-    const hint = advice`for JSON, use single quotes: ${sh`mokv set ${relativeKeyPath(run, key)} {"a":1}`}; if you mean it, put -- before the value`;
+    const hint = advice`for JSON, use single quotes: ${suggest(run.parsed, relativeKeyPath(run, key), '{"a":1}')}; if you mean it, put -- before the value`;
     return { check: 'lost-quotes', message, hint };
   }
   return slashVariantRisk(run, key);
@@ -152,7 +152,7 @@ function noValueError(place: Run, key: string): MokvError {
     ? [path.slice(0, equals), path.slice(equals + 1)]
     : [path, 'VALUE'];
   return new MokvError('USAGE', `missing value for key ${quoted(key)}`, {
-    hint: advice`${sh`mokv set ${words}`}; for an empty value: ${sh`mokv set ${path} ${''}`}`,
+    hint: advice`${suggest(place.parsed, ...words)}; for an empty value: ${suggest(place.parsed, path, '')}`,
   });
 }
 
@@ -183,11 +183,21 @@ async function print(
   await printResult(run, { text: formatWriteResult(revision), record });
 }
 
-function excessHint({ operands: [key = '', ...words] }: Words): Hint {
+/** Keeps the flags, which choose the cluster and the conditions. */
+function suggest(given: Words | undefined, ...operands: string[]): Hint {
+  const flags = (given?.flags ?? []).flatMap(({ option, value }) => [
+    option.long ?? [],
+    value ?? [],
+  ]);
+  return advice`${mokvCommand(['set', ...flags.flat()])} ${sh`${operands}`}`;
+}
+
+function excessHint(given: Words): Hint {
+  const [key = '', ...words] = given.operands;
   // If the value looks like JSON, use a fixed example in the hint. The user's own text is no longer valid JSON, because
   // the shell has stripped its double quotes.
   const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
-  return advice`put the value in quotes, as in: ${sh`mokv set ${key} ${value}`}`;
+  return advice`put the value in quotes, as in: ${suggest(given, key, value)}`;
 }
 
 async function operations(words: Words, input: InputContext): Promise<KeyOperation[]> {

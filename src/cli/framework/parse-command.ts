@@ -87,7 +87,7 @@ async function parseArguments(
     return { ...parsed, error, risk: findSwallowedFlag(command, words, rest, traits) };
   if (error.exitCode === 0) return { ...parsed, isHelp: true };
   const hint = error.code === 'commander.excessArguments' ? traits.excessHint?.(words) : undefined;
-  return { ...parsed, usageError: toUsageError(error, path, hint) };
+  return { ...parsed, usageError: toUsageError(error, path, words, hint) };
 }
 
 function declaredTraits(declaration: Declaration | undefined, { flags }: Words): Traits {
@@ -102,12 +102,32 @@ function isReadOnly({ name, readOnly = [] }: CommandEntry, path: string): boolea
 
 const misplacedCodes = ['commander.excessArguments', 'commander.unknownCommand'];
 
-/** Converts a commander error, whose message is "error: ..." with an optional suggestion on the second line. */
-function toUsageError(error: CommanderError, path: string, hint: Hint | undefined): MokvError {
-  const [line = '', suggestion] = error.message.split('\n');
-  const similar = suggestion?.replace(/^\(Did you mean (.*)\?\)$/, 'did you mean $1?');
-  return new MokvError('USAGE', line.replace(/^error: /, ''), {
-    hint: hint ?? similar ?? advice`run '${mokvCommand([...path.split(' '), '--help'])}'`,
+/** Converts a commander error, whose message is "error: ..." with an optional suggestion on the last line. */
+function toUsageError(
+  error: CommanderError,
+  path: string,
+  { unknown: [word = ''] }: Words,
+  hint: Hint | undefined,
+): MokvError {
+  const [line = '', ...more] = error.message.replace(/^error: /, '').split('\n');
+  const similar = /^\(Did you mean (.*)\?\)$/.exec(more.at(-1) ?? '')?.[1];
+  // Commander repeats the words that it cannot place, which may be a password or a private key.
+  const flag = /^(-\w|--?[a-z][a-z-]*)(?==|$)/.exec(word)?.[0];
+  if (error.code === 'commander.unknownOption' && flag === undefined) {
+    return new MokvError('USAGE', 'an argument starts with -, but is not a flag', {
+      hint: 'put -- before a value that starts with -',
+    });
+  }
+  const messages: Partial<Record<string, string>> = {
+    'commander.unknownOption': `unknown option '${flag}'`,
+    'commander.excessArguments': line.replace(/( but got \d+):.*/, '$1.'),
+  };
+  return new MokvError('USAGE', messages[error.code] ?? line, {
+    hint:
+      hint ??
+      (similar
+        ? `did you mean ${similar}?`
+        : advice`run '${mokvCommand([...path.split(' '), '--help'])}'`),
     cause: error,
     metadata: misplacedCodes.includes(error.code) ? { reason: 'misplaced-word' } : {},
   });

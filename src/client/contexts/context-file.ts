@@ -40,7 +40,7 @@ export function readContextText(path: string): string | undefined {
 function unsafeModeError(path: string, mode: number): MokvError {
   const bits = (mode & 0o777).toString(8).padStart(4, '0');
   return new MokvError('FILE_PERMISSION', `${path} is accessible by other users (mode ${bits})`, {
-    hint: sh`chmod 600 ${path}`,
+    hint: `${sh`chmod 600 ${path}`}; if its file system has no permissions, pass --allow-readable-files`,
   });
 }
 

@@ -334,6 +334,7 @@ function layerFromDevCluster(
 export function getContext({ contexts }: SavedContexts, name: string): SavedContext {
   const found = ownValue(contexts, name);
   if (found !== undefined) return found;
+  rejectSecret(name, 'the context');
   const names = Object.keys(contexts);
   throw new MokvError('NOT_FOUND', `context ${quoted(name)} not found`, {
     hint:

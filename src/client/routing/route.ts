@@ -193,13 +193,15 @@ export class Route {
 
 /** Joins the failures' messages, listing together the servers that were unreachable for the same reason. */
 function joinMessages(failures: readonly MokvError[]): string {
-  const groups = Map.groupBy(failures, (one) =>
-    one instanceof ConnectError ? one.problem : one.message,
-  );
+  const groups = Map.groupBy(failures, (one) => (isConnectError(one) ? one.problem : one.message));
   return Array.from(groups, ([text, group]) => {
-    const addresses = group.flatMap((one) => (one instanceof ConnectError ? one.address : []));
+    const addresses = group.filter(isConnectError).map(({ address }) => address);
     return addresses.length > 0 ? new ConnectError(addresses.join(', '), text).message : text;
   }).join('; ');
+}
+
+function isConnectError(error: MokvError): error is ConnectError {
+  return error instanceof ConnectError;
 }
 
 /** Returns the leader's address if the failure is a redirect from a follower. */

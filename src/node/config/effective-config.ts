@@ -1,3 +1,4 @@
+import { shownSecretPath } from '../../shared/files/file-error.ts';
 import { formatHostPort, type HostPort } from '../../shared/net/host-port.ts';
 import { type ConfigKeyName, configKeyNames } from './config-keys.ts';
 import { describeSource } from './config-source.ts';
@@ -19,9 +20,15 @@ export function effectiveConfig({
   );
 }
 
+/** Like `effectiveConfig`, for the log and for clients. The backup command may have a password in it. */
+export function publishedConfig(loaded: LoadedConfig): ReturnType<typeof effectiveConfig> {
+  const command = loaded.values['backup-command'] && '(hidden)';
+  return effectiveConfig({ ...loaded, values: { ...loaded.values, 'backup-command': command } });
+}
+
 /** Returns each setting's value as a one-line string, for operators querying a running node. */
 export function configurationTexts(loaded: LoadedConfig): Readonly<Record<string, string>> {
-  const entries = Object.entries(effectiveConfig(loaded));
+  const entries = Object.entries(publishedConfig(loaded));
   return Object.fromEntries(entries.map(([key, { value }]) => [key, formatValue(value)]));
 }
 
@@ -47,6 +54,7 @@ function formatValue(value: EffectiveValue): string {
 function plainValue(values: ConfigValues, key: ConfigKeyName): EffectiveValue {
   const value: string | number | boolean | ListItem | readonly ListItem[] | undefined = values[key];
   if (value === undefined) return 'never';
+  if (key.endsWith('-key-file') && value !== '') return shownSecretPath(`${value}`);
   if (typeof value !== 'object') return value;
   return isList(value) ? value.map(formatListItem) : formatListItem(value);
 }

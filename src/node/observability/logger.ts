@@ -2,6 +2,7 @@ import pino, { type DestinationStream } from 'pino';
 import { prettyFactory } from 'pino-pretty';
 import { within } from '../../shared/async/within.ts';
 import { escapeJson } from '../../shared/text/quoted.ts';
+import { redactSecrets } from '../../shared/text/secret-text.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { onLogThread } from '../runtime/spare-threads.ts';
@@ -66,7 +67,7 @@ export function createLogger(
   const lines: string[] = [];
   const recordingStream: DestinationStream = {
     write: (json) => {
-      const line = escapeJson(json);
+      const line = escapeJson(redactSecrets(json));
       lines.push(line);
       if (lines.length > limits.linesMax * 2) lines.splice(0, lines.length - limits.linesMax);
       write(line);

@@ -209,7 +209,7 @@ function crlLines(list: CrlRecord, { enforced, revocations, targets }: Report): 
     `made ${list.file}: list ${list.number} with ${count(list.serials.length, 'certificate')}, the next one is due on ${due}`,
     enforced
       ? 'this revocation is already in effect; copy the CRL only to nodes that set tls-crl-file'
-      : 'next: copy the CRL to the tls-crl-file path on every node; nodes with that setting reload it automatically',
+      : 'next: copy the CRL to the tls-crl-file path on every node; nodes with that setting reload it automatically, and others accept the certificates until the cluster revokes them',
     ...servers.map(
       ({ word }) =>
         `${word} is a server certificate; clients do not check CRLs, so they trust it until it expires or their ca.pem is replaced`,

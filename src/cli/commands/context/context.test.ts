@@ -137,7 +137,7 @@ describe('the contexts file', () => {
     expect(await mokv('get a')).toEqual({
       exit: 2,
       stdout: '',
-      stderr: `mokv: ${file} is accessible by other users (mode 0644)\nhint: chmod 600 ${file}\n`,
+      stderr: `mokv: ${file} is accessible by other users (mode 0644)\nhint: chmod 600 ${file}; if its file system has no permissions, pass --allow-readable-files\n`,
     });
   });
 });

@@ -1,6 +1,6 @@
 import { close, url } from 'node:inspector';
 import { basename, dirname } from 'node:path';
-import { configurationTexts, effectiveConfig } from '../../../node/config/effective-config.ts';
+import { configurationTexts, publishedConfig } from '../../../node/config/effective-config.ts';
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { auditFileIn, type NodeConfig } from '../../../node/config/node-config.ts';
 import { LineFile } from '../../../node/observability/line-file.ts';
@@ -108,7 +108,7 @@ async function runUntilStopped(
     if (!hasRedeemed) await raceStop(signal, refreshMemberFiles(config, log, signal));
     const isFirst = (await readDataOwner(config.dataDir)) === undefined;
     log.info(
-      { version, commit, nodejs: process.version, config: effectiveConfig(loaded) },
+      { version, commit, nodejs: process.version, config: publishedConfig(loaded) },
       'starting',
     );
     setStorageState('open');

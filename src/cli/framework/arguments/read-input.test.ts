@@ -127,7 +127,7 @@ describe('readValue', () => {
   });
 
   it.each<[string, Partial<ValueInput>, string]>([
-    ['a file that is missing', { argument: '@/no/such/file' }, 'cannot read /no/such/file'],
+    ['a file that is missing', { argument: '@/no/such/file.txt' }, 'cannot read /no/such/file.txt'],
     ['invalid Base64', { argument: 'a*b', isBase64: true }, 'the value is not valid Base64'],
     ['input that was not valid UTF-8', { argument: 'a\uFFFDb' }, 'the value is not valid UTF-8'],
     ['a long value', { argument: 'x'.repeat(limits.valueBytesMax + 1) }, 'the value is too long'],

@@ -4,7 +4,11 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { toFileError, toSecretFileError } from '../../../shared/files/file-error.ts';
+import {
+  shownSecretPath,
+  toFileError,
+  toSecretFileError,
+} from '../../../shared/files/file-error.ts';
 import {
   documentCharsMax,
   type Input,
@@ -30,7 +34,6 @@ const limits = {
 export interface InputContext {
   readonly stdin: Readable & { readonly isTTY?: boolean };
   readonly signal: AbortSignal;
-  readonly scriptLine?: number | undefined;
 }
 
 /**
@@ -93,7 +96,8 @@ export function openInput(context: InputContext, file: string | undefined): Inpu
     try {
       yield* streamChunks(stream, context.signal);
     } catch (error) {
-      throw toFileError(error, 'read', name);
+      // A name like this may be the document itself.
+      throw /[\s{=]/.test(name) ? toSecretFileError(error, name) : toFileError(error, 'read', name);
     }
   }
   return { name, path, chunks: chunks() };
@@ -151,7 +155,7 @@ async function rawValue(
   if (argument === undefined || (argument === '-' && !isLiteral)) return readStdin(source);
   if (isLiteral || !argument.startsWith('@')) return Buffer.from(checkText('the value', argument));
   if (argument.startsWith('@@')) return Buffer.from(checkText('the value', argument.slice(1)));
-  return readFileValue(argument.slice(1), source);
+  return readFileValue(argument.slice(1), source.signal);
 }
 
 async function readStdin({ stdin, signal }: InputContext): Promise<Buffer> {
@@ -163,18 +167,18 @@ async function readStdin({ stdin, signal }: InputContext): Promise<Buffer> {
   return collect(stdin, signal);
 }
 
-async function readFileValue(file: string, source: InputContext): Promise<Buffer> {
+async function readFileValue(file: string, signal: AbortSignal): Promise<Buffer> {
   try {
-    return await collect(createReadStream(file), source.signal);
+    return await collect(createReadStream(file), signal);
   } catch (error) {
     if (error instanceof MokvError) throw error;
-    throw valueFileError(error, file, source);
+    throw valueFileError(error, file);
   }
 }
 
-function valueFileError(error: unknown, file: string, { scriptLine }: InputContext): MokvError {
-  const cause = scriptLine ? toSecretFileError(error, file) : toFileError(error, 'read', file);
-  const hint = `a value that starts with @ is read from a file; for literal text, use @@${scriptLine ? 'TEXT' : file}`;
+function valueFileError(error: unknown, file: string): MokvError {
+  const cause = toSecretFileError(error, file);
+  const hint = `a value that starts with @ is read from a file; for literal text, use @@${shownSecretPath(file) === file ? file : 'TEXT'}`;
   return new MokvError('USAGE', cause.message, { hint, cause });
 }
 

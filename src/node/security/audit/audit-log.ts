@@ -1,4 +1,5 @@
 import type { AdminAction } from '../../../shared/events/cluster-event.ts';
+import { redactSecrets } from '../../../shared/text/secret-text.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { LineWriter } from '../../observability/line-writer.ts';
@@ -49,6 +50,8 @@ export class AuditLog implements AuditRecorder {
   }
 
   #recordCall({ caller, ...act }: AuditedAction): void {
+    // A token may have been pasted in place of a name.
+    if (act.kind === 'admin') act.object = JSON.parse(redactSecrets(JSON.stringify(act.object)));
     this.add(this.#buildRecord(act, this.#actorOf(caller)));
   }
 

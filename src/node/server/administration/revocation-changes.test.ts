@@ -94,7 +94,7 @@ describe('adding a revocation', () => {
     const policy = { isInFile: () => false, allowsCluster: () => false };
     expect(planRevocations({ subjects, policy, timeMs: 1 }, [allOf('sam', 1)])).toMatchObject({
       trust: { removeInvitations: ['01'] },
-      notes: [expect.stringContaining('invitation created by sam')],
+      notes: [expect.stringContaining('invitation 01 created by sam')],
     });
   });
 

@@ -1,3 +1,4 @@
+import { invitationIdOf } from '../../../api/invitation-token.ts';
 import { methodName } from '../../../shared/events/cluster-event.ts';
 import { decodeEvent } from '../../../shared/events/event-codec.ts';
 import { normalizeSerial } from '../../../shared/formats/serial-number.ts';
@@ -101,8 +102,8 @@ export function planInvitationRemoval(
   };
 }
 
-function describeRevokedInvitation({ creator }: Invitation): string {
-  return `also revoked an unused invitation created by ${creator}; 'mokv invite' creates a new one`;
+function describeRevokedInvitation({ serial, creator }: Invitation): string {
+  return `also revoked the unused invitation ${invitationIdOf(serial)} created by ${creator}; 'mokv invite' creates a new one`;
 }
 
 /** The unused invitations that the credentials' holders may have created, each of which would yield the CA key. */

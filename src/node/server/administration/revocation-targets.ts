@@ -90,7 +90,7 @@ function resolveCertificate(
       'INVALID_ARGUMENT',
       `the certificate of ${quoted(name)} is not a user's, so only a CRL can revoke it`,
       {
-        hint: "run 'mokv cert revoke' where the CA key is, and set tls-crl-file on every node",
+        hint: "run 'mokv cert revoke --offline' where the CA key is, and set tls-crl-file on every node",
       },
     );
   }
