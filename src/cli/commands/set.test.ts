@@ -41,5 +41,5 @@ it('a REPL command reports a missing value if stdin was already consumed', async
 
 it('keeps the flags in a suggested command', async () => {
   const { stderr } = await runCommand('-c adm set pw a b --if-absent --ttl 1h'.split(' '));
-  expect(stderr).toContain("mokv set --context adm --if-absent --ttl 1h pw 'a b'");
+  expect(stderr).toContain("mokv set --if-absent --ttl 1h --context adm pw 'a b'");
 });

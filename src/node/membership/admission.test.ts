@@ -6,9 +6,9 @@ import { until } from '../../../test/support/poll.ts';
 import { fixedBudget } from '../../../test/support/server/quota.ts';
 import { loadConfig } from '../config/load-config.ts';
 import type { Member } from '../gossip/core/output.ts';
+import type { StoreSummary } from '../kv/store-summary.ts';
 import type { DurableState } from '../raft/persistence.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import type { StoreSummary } from '../replica/store-summary.ts';
 import { StoreQuota } from '../runtime/memory/store-quota.ts';
 import { Admission } from './admission.ts';
 

@@ -7,7 +7,7 @@ import { withdrawn } from '../../../test/support/server/fake-ports.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Member } from '../gossip/core/output.ts';
 import type { ProbedPeer } from '../replica/transport/probe-peer.ts';
-import { type Actor, internal } from '../server/access/actor.ts';
+import { type Actor, internal } from '../server/actor.ts';
 import { MemberChanges } from './member-changes.ts';
 
 const other = 'fedcba9876543210';

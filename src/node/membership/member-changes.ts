@@ -33,7 +33,7 @@ import { toRejectionError } from '../replica/proposals.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { ProbedPeer } from '../replica/transport/probe-peer.ts';
 import { poll } from '../runtime/poll.ts';
-import type { Actor } from '../server/access/actor.ts';
+import type { Actor } from '../server/actor.ts';
 import type { ClusterMembership, NewMember } from '../server/administration/cluster-service.ts';
 import { isNewMember } from './member-tags.ts';
 import { PendingVoters } from './pending-voters.ts';

@@ -9,8 +9,8 @@ import {
   type StoreCeiling,
   stateBytesMin,
 } from '../kv/state-limits.ts';
+import type { StoreSummary } from '../kv/store-summary.ts';
 import type { Replica } from '../replica/replica.ts';
-import type { StoreSummary } from '../replica/store-summary.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import {

@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import type { Replica } from '../replica/replica.ts';
-import type { Actor } from '../server/access/actor.ts';
+import type { Actor } from '../server/actor.ts';
 import type { AccessWriter } from '../server/administration/access-writer.ts';
 
 /**

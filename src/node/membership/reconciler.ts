@@ -7,7 +7,7 @@ import type { RaftStatus } from '../raft/status.ts';
 import { Interval } from '../runtime/interval.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { AuditLog } from '../security/audit/audit-log.ts';
-import { internal } from '../server/access/actor.ts';
+import { internal } from '../server/actor.ts';
 import type { MemberChanges, VerifiedMember } from './member-changes.ts';
 import { isInOtherCluster, joinTokenOf } from './member-tags.ts';
 import { type GossipPool, type NodeTags, OwnTags } from './own-tags.ts';

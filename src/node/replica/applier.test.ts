@@ -7,7 +7,7 @@ import { encodeBatch } from '../kv/commands/command-codec.ts';
 import { encodeSnapshot } from '../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../kv/store.ts';
 import { Readiness } from '../observability/readiness.ts';
-import { internal } from '../server/access/actor.ts';
+import { internal } from '../server/actor.ts';
 import type { LocalNode } from '../server/local-node.ts';
 import { ChangeFeed, createLocalNode } from '../start/local-node.ts';
 

@@ -5,12 +5,12 @@ import type { CommandOutcome } from '../kv/commands/command.ts';
 import type { Footprint } from '../kv/footprint.ts';
 import { AppliedHashes } from '../kv/running-hash.ts';
 import type { Store } from '../kv/store.ts';
+import { type StoreSummary, summarizeStore } from '../kv/store-summary.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import type { PinnedViews } from '../runtime/memory/pinned-views.ts';
 import type { MemoryPool } from '../runtime/memory/pool.ts';
 import { pacing } from '../runtime/pacer/pacer.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
-import { type StoreSummary, summarizeStore } from './store-summary.ts';
 
 const limits = {
   /**

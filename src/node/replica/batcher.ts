@@ -1,5 +1,6 @@
 import { type CommandFormat, encodeCommands } from '../kv/commands/command-codec.ts';
 import type { Store } from '../kv/store.ts';
+import type { StoreSummary } from '../kv/store-summary.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -10,7 +11,6 @@ import { type ElapsedTime, waitsForExpiry } from './expiry.ts';
 import { LargeWrites } from './large-writes.ts';
 import type { ReplicaPorts } from './ports.ts';
 import type { Proposals } from './proposals.ts';
-import type { StoreSummary } from './store-summary.ts';
 
 /** The state of the replica that a batch depends on. */
 interface ReplicaState {

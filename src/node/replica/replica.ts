@@ -1,6 +1,7 @@
 import type { Command, CommandOutcome } from '../kv/commands/command.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import { Store } from '../kv/store.ts';
+import type { StoreSummary } from '../kv/store-summary.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import { type Configuration, type ServerId, serverOf } from '../raft/membership/configuration.ts';
 import type { ConfigurationChange } from '../raft/membership/membership.ts';
@@ -23,7 +24,6 @@ import type { Done, ReplicaPorts } from './ports.ts';
 import { nodeStoppingError, Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { type SnapshotLimits, Snapshots } from './snapshots.ts';
-import type { StoreSummary } from './store-summary.ts';
 import { reportStore, syncMemory } from './sync-memory.ts';
 
 const limits = {

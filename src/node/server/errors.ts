@@ -3,7 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { textOf } from '../../shared/keys/byte-string.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { isOneKey, type KeyRange, rangeOfPrefix } from '../kv/key-range.ts';
-import { internal } from './access/actor.ts';
+import { internal } from './actor.ts';
 import type { LocalNode } from './local-node.ts';
 
 /** @throws UNAVAILABLE if this node's data has diverged from the majority. */

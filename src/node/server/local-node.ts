@@ -4,14 +4,14 @@ import type { History, RevisionChange } from '../kv/history/history.ts';
 import type { Retention } from '../kv/retention/retention.ts';
 import type { Store } from '../kv/store.ts';
 import type { StoreView } from '../kv/store-state.ts';
+import type { StoreSummary } from '../kv/store-summary.ts';
 import type { Leader } from '../raft/output.ts';
 import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
-import type { StoreSummary } from '../replica/store-summary.ts';
 import type { PinnedViews } from '../runtime/memory/pinned-views.ts';
 import type { MemoryPool } from '../runtime/memory/pool.ts';
 import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import type { Pacer } from '../runtime/pacer/pacer.ts';
-import type { Actor } from './access/actor.ts';
+import type { Actor } from './actor.ts';
 
 /** The clock used for key expiry. */
 export interface StoreClock {

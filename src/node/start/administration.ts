@@ -4,7 +4,7 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { advertisedKeys } from '../config/advertised-addresses.ts';
 import { logLevels } from '../observability/logger.ts';
 import { certificateInfos } from '../security/tls/certificate-reports.ts';
-import type { Actor } from '../server/access/actor.ts';
+import type { Actor } from '../server/actor.ts';
 import type { NodeAdministration, NodeFacts } from '../server/administration/cluster-service.ts';
 import { fromCallback } from './local-node.ts';
 import type { NodeParts } from './node-parts.ts';

@@ -5,7 +5,7 @@ import { fixedQuota } from '../../../test/support/server/quota.ts';
 import { noSpools } from '../../../test/support/server/spools.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { Store } from '../kv/store.ts';
-import { internal } from '../server/access/actor.ts';
+import { internal } from '../server/actor.ts';
 import { propose } from '../server/local-node.ts';
 import { ChangeFeed, createLocalNode } from './local-node.ts';
 

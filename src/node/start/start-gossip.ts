@@ -27,7 +27,7 @@ import { serverOf, votersOf } from '../raft/membership/configuration.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { poll } from '../runtime/poll.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
-import { internal } from '../server/access/actor.ts';
+import { internal } from '../server/actor.ts';
 import type { PoolChange } from '../server/administration/gossip-service.ts';
 import type { NodeParts } from './node-parts.ts';
 

@@ -15,7 +15,6 @@ import type { Shutdown } from '../runtime/shutdown.ts';
 import { describePolicyDifference } from '../security/managed/shared-policy.ts';
 import { tlsMetrics, tlsStatusOf } from '../security/tls/certificate-reports.ts';
 import { startTlsGrpcServer } from '../security/tls/client-tls.ts';
-import { readUnenforcedCrl } from '../security/tls/revocations.ts';
 import { type AuthoritySource, createUserSigner } from '../security/tls/user-signer.ts';
 import { Authentication } from '../server/access/authentication.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
@@ -58,6 +57,7 @@ import { createLogInspection } from './inspection.ts';
 import type { NodeParts } from './node-parts.ts';
 import { startCoverageRecorder } from './start-backups.ts';
 import { type SharedStateServices, startSharedState } from './start-shared-state.ts';
+import { readUnenforcedCrl } from './unenforced-crl.ts';
 
 const limits = {
   /** During shutdown, connections that make no progress for this long are closed. */

@@ -1,4 +1,4 @@
-import { internal } from '../../../src/node/server/access/actor.ts';
+import { internal } from '../../../src/node/server/actor.ts';
 import { propose } from '../../../src/node/server/local-node.ts';
 import { peerState } from '../../../src/shared/cluster/member-state.ts';
 // A mokv node without gRPC (Raft, storage, state machine and transport), controlled like the Go test node. It retains

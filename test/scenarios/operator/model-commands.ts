@@ -6,7 +6,7 @@ import { StrictReader } from '../../../src/api/strict-reader.ts';
 import { assess } from '../../../src/client/health/assess.ts';
 import { serveKeyQuery } from '../../../src/node/gossip/key-queries.ts';
 import { keyChanges, nextKeys } from '../../../src/node/security/managed/key-changes.ts';
-import { internal } from '../../../src/node/server/access/actor.ts';
+import { internal } from '../../../src/node/server/actor.ts';
 import { nextPolicy } from '../../../src/node/server/administration/policy-service.ts';
 import { decideRotationStep } from '../../../src/node/server/administration/rotation-decision.ts';
 import type { LeaderCalls } from '../../../src/node/server/grpc/leader-calls.ts';

@@ -1,6 +1,6 @@
 import type { Command, CommandOutcome, Write } from '../../../src/node/kv/commands/command.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
-import { internal } from '../../../src/node/server/access/actor.ts';
+import { internal } from '../../../src/node/server/actor.ts';
 import { namedRange } from '../../../src/node/server/store/key-access.ts';
 import type { ByteString } from '../../../src/shared/keys/byte-string.ts';
 import { limits as sizeLimits } from '../../../src/shared/keys/size-limits.ts';

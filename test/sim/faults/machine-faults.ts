@@ -1,4 +1,4 @@
-import { internal } from '../../../src/node/server/access/actor.ts';
+import { internal } from '../../../src/node/server/actor.ts';
 import type { ClusterObserver } from '../checkers/cluster-observer.ts';
 import { corruptFile } from '../machine/data-directory.ts';
 import type { Machine } from '../machine/machine.ts';

@@ -1,7 +1,7 @@
 import type { Configuration, Server } from '../../../src/node/raft/membership/configuration.ts';
 import { serverOf, votersOf } from '../../../src/node/raft/membership/configuration.ts';
 import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
-import { internal } from '../../../src/node/server/access/actor.ts';
+import { internal } from '../../../src/node/server/actor.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { invariant } from '../../../src/shared/invariant.ts';

@@ -13,7 +13,7 @@ import type { LocalFreshness, RaftStatus } from '../../../src/node/raft/status.t
 import { PinnedViews } from '../../../src/node/runtime/memory/pinned-views.ts';
 import type { MemoryPool } from '../../../src/node/runtime/memory/pool.ts';
 import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
-import type { Actor } from '../../../src/node/server/access/actor.ts';
+import type { Actor } from '../../../src/node/server/actor.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';

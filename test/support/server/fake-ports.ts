@@ -1,10 +1,10 @@
 import type { mokv } from '../../../src/api/gen/messages.js';
 import { Store } from '../../../src/node/kv/store.ts';
-import type { Actor } from '../../../src/node/server/access/actor.ts';
 import type { Authorization } from '../../../src/node/server/access/authorization.ts';
 import { Caller } from '../../../src/node/server/access/caller.ts';
 import { allowAll } from '../../../src/node/server/access/insecure-access.ts';
 import { Origin } from '../../../src/node/server/activity/origin.ts';
+import type { Actor } from '../../../src/node/server/actor.ts';
 import type {
   ClusterMembership,
   NewMember,

@@ -1,4 +1,3 @@
-import { readUnenforcedCrl } from '../../../node/security/tls/revocations.ts';
 import type { OfflineData } from '../../../node/start/offline/offline-data.ts';
 import {
   planRecovery,
@@ -6,6 +5,7 @@ import {
   recover,
   toRecoverable,
 } from '../../../node/start/offline/recover-data.ts';
+import { readUnenforcedCrl } from '../../../node/start/unenforced-crl.ts';
 import { checkDirectory } from '../../../node/storage/check-access.ts';
 import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';

@@ -14,7 +14,7 @@ import type { Journal } from '../../observability/journal.ts';
 import { Interval } from '../../runtime/interval.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { onSpareThread } from '../../runtime/spare-threads.ts';
-import { internal } from '../../server/access/actor.ts';
+import { internal } from '../../server/actor.ts';
 import { snapshotParts } from '../../server/administration/save-snapshot.ts';
 import { BackupData } from '../../server/backup-data.ts';
 import type { LocalNode } from '../../server/local-node.ts';

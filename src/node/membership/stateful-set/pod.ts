@@ -8,7 +8,7 @@ import type { RaftStatus } from '../../raft/status.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { poll } from '../../runtime/poll.ts';
 import type { AuditLog } from '../../security/audit/audit-log.ts';
-import { internal } from '../../server/access/actor.ts';
+import { internal } from '../../server/actor.ts';
 import type { MemberChanges } from '../member-changes.ts';
 import { missingFounders, type ScalingStep, scalingSteps } from './scaling-steps.ts';
 import { isSurplus, ordinalOf, type ReadScale, type Scale } from './stateful-set.ts';

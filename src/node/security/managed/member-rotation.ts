@@ -9,7 +9,7 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import type { ClusterRotation } from '../../kv/trust.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
-import type { Actor } from '../../server/access/actor.ts';
+import type { Actor } from '../../server/actor.ts';
 import {
   concurrentRotationError,
   latestRotation,

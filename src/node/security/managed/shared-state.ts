@@ -7,7 +7,7 @@ import { ignoreMokvError, MokvError, messageOf } from '../../../shared/errors.ts
 import type { LoggedTrust, Trust, TrustChange } from '../../kv/trust.ts';
 import type { Alarms } from '../../observability/alarms.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { internal } from '../../server/access/actor.ts';
+import { internal } from '../../server/actor.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
 import { checkNotDiverged } from '../../server/errors.ts';
 import { isLeader } from '../../server/grpc/leader-calls.ts';

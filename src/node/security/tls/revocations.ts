@@ -1,9 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
-import { dirname, join } from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { hasSigned, isSameAuthority } from '../../../pki/certificate-chain.ts';
 import {
-  crlName,
   isRevokedBy,
   type RevocationList,
   readRevocationFile,
@@ -13,13 +11,10 @@ import { lacksRoot } from '../../../shared/net/ca-bundle.ts';
 import { displayNameOf } from '../../../shared/net/certificate-validity.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
 import { readCaCertificates } from '../../config/read-tls-files.ts';
-import type { RevokedCertificate } from '../../kv/trust.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Shutdown } from '../../runtime/shutdown.ts';
 import { reloadOnChange } from '../../server/access/file-watcher.ts';
-import { exists } from '../../storage/directory.ts';
 import type { CertificatesOptions } from './certificates.ts';
 
 const limits = { reminderMs: 60 * 60 * 1000 } as const;
@@ -62,39 +57,6 @@ export async function watchRevocations(
   const reminder = setInterval(remind, limits.reminderMs).unref();
   shutdown.add(() => clearInterval(reminder));
   return revocations;
-}
-
-/**
- * Reads the crl.pem that `mokv cert revoke` keeps beside the CA certificate, unless the node enforces that file. It
- * outlasts the data directory, so it knows of revocations that a backup or a recovered node lacks.
- */
-export async function readUnenforcedCrl({
-  security,
-}: Pick<NodeConfig, 'security'>): Promise<RevokedCertificate[]> {
-  if (security === undefined) return [];
-  const { caFile } = security.serverTls;
-  const path = join(dirname(caFile), crlName);
-  if (path === security.crlFile || !(await exists(path))) return [];
-  const lists = await readCaCertificates(caFile)
-    .then((authorities) => readRevocationFile(path, authorities))
-    .catch((cause: unknown) => {
-      throw new MokvError(
-        'CONDITION_FAILED',
-        `cannot read the revoked certificates: ${messageOf(cause)}`,
-        {
-          hint: `nothing was changed; to go on without its revocations, move ${path} elsewhere`,
-          cause,
-        },
-      );
-    });
-  return lists.flatMap(({ revoked }) =>
-    [...revoked].map(([serial, { revokedAt }]) => ({
-      serial,
-      user: '',
-      revokedMs: revokedAt.getTime(),
-      expiresMs: 0,
-    })),
-  );
 }
 
 type Chain = readonly X509Certificate[];

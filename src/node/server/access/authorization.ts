@@ -3,7 +3,7 @@ import { ignoreMokvError, MokvError, messageOf } from '../../../shared/errors.ts
 import { readTextFile } from '../../../shared/files/small-file.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import { withConfigurationFile } from '../../runtime/spare-threads.ts';
-import type { Actor } from './actor.ts';
+import type { Actor } from '../actor.ts';
 import { type FileWatcher, watchFiles } from './file-watcher.ts';
 import { compilePolicy, type Policy, type PolicyText } from './policy.ts';
 import { hasAdmin } from './policy-explanation.ts';

@@ -1,4 +1,4 @@
-import { internal } from '../access/actor.ts';
+import { internal } from '../actor.ts';
 import type { LocalNode } from '../local-node.ts';
 import type { Origin } from './origin.ts';
 

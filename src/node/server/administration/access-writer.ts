@@ -12,9 +12,9 @@ import {
   withSubjectChange,
 } from '../../kv/subjects.ts';
 import type { TrustChange } from '../../kv/trust.ts';
-import type { Actor } from '../access/actor.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { newLoginKey } from '../access/users/secrets.ts';
+import type { Actor } from '../actor.ts';
 import { checkNotDiverged } from '../errors.ts';
 import { isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { ServedCall } from '../grpc/served-call.ts';

@@ -5,7 +5,7 @@ import type { Command } from '../../kv/commands/command.ts';
 import { parseCommandMessage } from '../../kv/commands/command-message.ts';
 import { toCommandMessage } from '../../kv/commands/to-command-message.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
-import { type Actor, internal } from '../access/actor.ts';
+import { type Actor, internal } from '../actor.ts';
 import { callLeader, isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import type { ServedCall } from '../grpc/served-call.ts';

@@ -7,8 +7,8 @@ import { canceled, distributing, rotationSteps } from '../../../shared/cluster/r
 import { MokvError } from '../../../shared/errors.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
-import type { Actor } from '../access/actor.ts';
 import { insecureModeError } from '../access/insecure-access.ts';
+import type { Actor } from '../actor.ts';
 import type { AuditObject } from '../audit.ts';
 import { invalid } from '../errors.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';

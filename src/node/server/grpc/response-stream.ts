@@ -3,7 +3,7 @@ import { within } from '../../../shared/async/within.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { Reader } from '../../runtime/memory/pinned-views.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
-import type { Actor } from '../access/actor.ts';
+import type { Actor } from '../actor.ts';
 import { sizes } from '../memory/call-memory.ts';
 import type { Reservation, Share } from '../memory/memory-queue.ts';
 import type { Transfer } from '../memory/stall-detector.ts';

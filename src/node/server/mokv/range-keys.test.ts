@@ -12,7 +12,7 @@ import { Store } from '../../kv/store.ts';
 import { readsOf, type StoreView } from '../../kv/store-state.ts';
 import { noItem } from '../../kv/tree/packed-item.ts';
 import { Pacer, pacing } from '../../runtime/pacer/pacer.ts';
-import { internal } from '../access/actor.ts';
+import { internal } from '../actor.ts';
 import { namedRange } from '../store/key-access.ts';
 import type { Listing } from '../store/listing.ts';
 import { type ListStream, listKeys, rangeKeys } from './range-keys.ts';

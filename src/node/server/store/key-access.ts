@@ -17,14 +17,24 @@ import {
   resolveRangeSpec,
 } from '../../kv/key-range.ts';
 import type { Caller } from '../access/caller.ts';
-import type { CallRecorder } from '../grpc/call-recorder.ts';
+import type { ActiveCall } from '../activity/client-activity.ts';
+import type { Access } from '../activity/key-target.ts';
+import type { AuditedCaller } from '../audit.ts';
 import type { ConnectionMemory } from '../memory/call-memory.ts';
 
 /** The call behind a store operation. */
 export interface StoreCall {
   readonly caller: Caller;
-  readonly record: CallRecorder;
+  readonly record: StoreRecord;
   readonly memory: Pick<ConnectionMemory, 'reserveForResponse'>;
+}
+
+/** The part of a call's record that the store service uses. */
+export interface StoreRecord extends ActiveCall {
+  readonly identity: AuditedCaller;
+  /** The keys of the caller's latest operation. */
+  accesses: readonly Access[] | undefined;
+  restartTimer(): void;
 }
 
 /** A range, optionally with the form in which the caller specified it, for denial errors and the audit log. */

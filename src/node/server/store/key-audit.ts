@@ -1,7 +1,6 @@
 import { textOf } from '../../../shared/keys/byte-string.ts';
 import { type AuditObject, type AuditRecorder, type KeyScope, outcomeOf } from '../audit.ts';
-import type { CallRecorder } from '../grpc/call-recorder.ts';
-import { type KeyAccess, nameOfRange } from './key-access.ts';
+import { type KeyAccess, nameOfRange, type StoreRecord } from './key-access.ts';
 
 /** The result of a key access: an error, or success, usually with a revision. */
 export interface AccessResult {
@@ -17,7 +16,7 @@ export function auditsKeys({ writes, reads }: AuditRecorder): boolean {
 /** Records the key accesses that fall within the configured audit scopes. */
 export function auditAccesses(
   audit: AuditRecorder,
-  { method, identity }: Pick<CallRecorder, 'method' | 'identity'>,
+  { method, identity }: StoreRecord,
   uses: readonly KeyAccess[],
   { error, revision }: AccessResult,
 ): void {

@@ -4,12 +4,12 @@ import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { TransactionOperation } from '../../kv/commands/command.ts';
 import { isEmpty, isOneKey, type KeyRange } from '../../kv/key-range.ts';
-import type { Actor } from '../access/actor.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { Caller } from '../access/caller.ts';
 import { denialError, permissionDenied } from '../access/denials.ts';
 import type { Policy } from '../access/policy.ts';
 import type { KeyAction } from '../access/policy-file.ts';
+import type { Actor } from '../actor.ts';
 import {
   type KeyAccess,
   keyAccessesOf,

@@ -15,7 +15,7 @@ import { decodeAuthor, type Stamp } from '../../kv/stamp.ts';
 import type { Store } from '../../kv/store.ts';
 import { timelineLimits } from '../../kv/time/timeline.ts';
 import { BatchClock } from '../../replica/expiry.ts';
-import { internal } from '../access/actor.ts';
+import { internal } from '../actor.ts';
 import type { Listing } from './listing.ts';
 import { revisionAt } from './revision-at.ts';
 

@@ -3,7 +3,7 @@ import { type ByteString, byteStringOfText, textOf } from '../../../shared/keys/
 import { type ClientSession, hasValue } from '../../kv/client-sessions.ts';
 import type { Command, RequestKey } from '../../kv/commands/command.ts';
 import { formatSessionName } from '../../kv/separate-sessions.ts';
-import type { Actor } from '../access/actor.ts';
+import type { Actor } from '../actor.ts';
 import { invalid } from '../errors.ts';
 import { type LocalNode, propose } from '../local-node.ts';
 

@@ -7,9 +7,8 @@ import type { Caller } from '../access/caller.ts';
 import type { LeaseHolders } from '../activity/lease-holders.ts';
 import type { Origin } from '../activity/origin.ts';
 import type { AuditRecorder } from '../audit.ts';
-import type { CallRecorder } from '../grpc/call-recorder.ts';
 import type { LocalNode } from '../local-node.ts';
-import type { KeyAccess, StoreCall } from './key-access.ts';
+import type { KeyAccess, StoreCall, StoreRecord } from './key-access.ts';
 import { type AccessResult, auditAccesses } from './key-audit.ts';
 import type { LeasePermissions } from './lease-permissions.ts';
 import { expectOutcome, leaseNotFound, type Outcome } from './outcomes.ts';
@@ -181,7 +180,7 @@ export class StoreLeases {
    * keep up.
    */
   async #auditRevocation(
-    record: CallRecorder,
+    record: StoreRecord,
     keys: readonly ByteString[],
     result: AccessResult,
   ): Promise<void> {

@@ -12,7 +12,7 @@ import { operationsOf } from '../../kv/transaction.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import { usedRanges } from '../../kv/used-ranges.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
-import { type Actor, internal } from '../access/actor.ts';
+import { type Actor, internal } from '../actor.ts';
 import { checkNotDiverged, compactedError, notRetainedError, removedNodeError } from '../errors.ts';
 import { type LocalNode, viewAt } from '../local-node.ts';
 import type { StoreCall } from './key-access.ts';

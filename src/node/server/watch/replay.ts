@@ -1,6 +1,6 @@
 import type { RevisionChange } from '../../kv/history/history.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
-import { internal } from '../access/actor.ts';
+import { internal } from '../actor.ts';
 import { compactedError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import { EventBatch, watchedEvent } from './event-batch.ts';

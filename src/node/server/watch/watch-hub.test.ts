@@ -5,7 +5,7 @@ import { FakeNode } from '../../../../test/support/server/fake-node.ts';
 import type { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { Store } from '../../kv/store.ts';
-import { internal } from '../access/actor.ts';
+import { internal } from '../actor.ts';
 import { namedRange } from '../store/key-access.ts';
 import type { EventBatch } from './event-batch.ts';
 import type { Watch, WatchEncoder } from './watch.ts';

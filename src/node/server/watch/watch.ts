@@ -1,6 +1,6 @@
 import type { MokvError } from '../../../shared/errors.ts';
 import type { KeyRange } from '../../kv/key-range.ts';
-import type { Actor } from '../access/actor.ts';
+import type { Actor } from '../actor.ts';
 import { compactedError } from '../errors.ts';
 import type { LocalNode } from '../local-node.ts';
 import { EventBatch } from './event-batch.ts';

@@ -13,7 +13,6 @@ import { encodeSnapshot } from '../../kv/snapshot/snapshot-writer.ts';
 import type { StateView } from '../../kv/store-state.ts';
 import { noSubjects, withRestoredAccess } from '../../kv/subjects.ts';
 import { markRestored } from '../../membership/restored-node.ts';
-import { readUnenforcedCrl } from '../../security/tls/revocations.ts';
 import { policyCopyPath } from '../../server/access/rule-files.ts';
 import { accessToRestore } from '../../server/administration/backup-reader.ts';
 import { withListed } from '../../server/administration/restored-credentials.ts';
@@ -24,6 +23,7 @@ import { rejectForeignData } from '../../storage/node-file.ts';
 import { dataParts } from '../../storage/set-aside.ts';
 import type { Storage } from '../../storage/storage.ts';
 import { saveSnapshot } from '../replica-disk.ts';
+import { readUnenforcedCrl } from '../unenforced-crl.ts';
 import { withStorage } from './offline-data.ts';
 import { type Recovery, writeOfflineAuditRecord } from './recover-data.ts';
 

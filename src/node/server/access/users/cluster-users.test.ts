@@ -5,6 +5,7 @@ import { mokv } from '../../../../api/gen/messages.js';
 import { modelText } from '../../../../pki/default-acl.ts';
 import { sha256Of } from '../../../../shared/sha256.ts';
 import { Store } from '../../../kv/store.ts';
+import { summarizeStore } from '../../../kv/store-summary.ts';
 import {
   encodedSubjectsBytes,
   readSubject,
@@ -12,7 +13,6 @@ import {
   withSubjectChange,
 } from '../../../kv/subjects.ts';
 import { noTrust } from '../../../kv/trust.ts';
-import { summarizeStore } from '../../../replica/store-summary.ts';
 import { compilePolicy } from '../policy.ts';
 import { ClusterUsers } from './cluster-users.ts';
 import { ConnectionUsers } from './connection-users.ts';

@@ -1,5 +1,5 @@
 import { loadingSnapshotError } from '../../shared/cluster/leader-errors.ts';
-import type { Store } from '../kv/store.ts';
+import type { Store } from './store.ts';
 
 /**
  * Store metadata that stays available while a follower installs a snapshot, for which it first discards its store.
