@@ -230,7 +230,7 @@ describe('usage errors', () => {
     ['set', "mokv: missing required argument 'key'", "hint: run 'mokv set --help'"],
     [
       'edit a b',
-      "mokv: too many arguments for 'edit'. Expected 1 argument but got 2: a, b.",
+      "mokv: too many arguments for 'edit'. Expected 1 argument but got 2.",
       "hint: run 'mokv edit --help'",
     ],
     ['get a --ouptut json', "mokv: unknown option '--ouptut'", 'hint: did you mean --output?'],

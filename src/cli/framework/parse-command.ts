@@ -110,7 +110,10 @@ function toUsageError(
   hint: Hint | undefined,
 ): MokvError {
   const [line = '', ...more] = error.message.replace(/^error: /, '').split('\n');
-  const similar = /^\(Did you mean (.*)\?\)$/.exec(more.at(-1) ?? '')?.[1];
+  const similar =
+    error.code === 'commander.unknownCommand'
+      ? more[0]
+      : /^\(Did you mean (.*)\?\)$/.exec(more.at(-1) ?? '')?.[1]?.replace(/.+/, 'did you mean $&?');
   // Commander repeats the words that it cannot place, which may be a password or a private key.
   const flag = /^(-\w|--?[a-z][a-z-]*)(?==|$)/.exec(word)?.[0];
   if (error.code === 'commander.unknownOption' && flag === undefined) {
@@ -123,11 +126,7 @@ function toUsageError(
     'commander.excessArguments': line.replace(/( but got \d+):.*/, '$1.'),
   };
   return new MokvError('USAGE', messages[error.code] ?? line, {
-    hint:
-      hint ??
-      (similar
-        ? `did you mean ${similar}?`
-        : advice`run '${mokvCommand([...path.split(' '), '--help'])}'`),
+    hint: hint ?? similar ?? advice`run '${mokvCommand([...path.split(' '), '--help'])}'`,
     cause: error,
     metadata: misplacedCodes.includes(error.code) ? { reason: 'misplaced-word' } : {},
   });

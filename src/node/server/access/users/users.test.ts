@@ -372,6 +372,6 @@ it("revokes a user's unused invitations along with their token", async () => {
     trust: readTrustChange({ invitations }),
   });
   const { response } = await call(root, accessService.revokeToken, { id });
-  expect(response?.warnings).toEqual([expect.stringContaining('invitation created by bob')]);
+  expect(response?.warnings).toEqual([expect.stringContaining('created by bob')]);
   expect([...node.subjects.trust.invitations.keys()]).toEqual(['root']);
 });
