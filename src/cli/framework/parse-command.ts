@@ -115,7 +115,7 @@ function toUsageError(
       ? more[0]
       : /^\(Did you mean (.*)\?\)$/.exec(more.at(-1) ?? '')?.[1]?.replace(/.+/, 'did you mean $&?');
   // Commander repeats the words that it cannot place, which may be a password or a private key.
-  const flag = /^(-\w|--?[a-z][a-z-]*)(?==|$)/.exec(word)?.[0];
+  const flag = /^(-\w|-[a-z][a-z-]*|--[A-Za-z][\w-]*)(?==|$)/.exec(word)?.[0];
   if (error.code === 'commander.unknownOption' && flag === undefined) {
     return new MokvError('USAGE', 'an argument starts with -, but is not a flag', {
       hint: 'put -- before a value that starts with -',
