@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { text } from 'node:stream/consumers';
 import { canRun } from '../prerequisites.ts';
 
 export function canShiftClock(what: string): boolean {
@@ -17,7 +18,9 @@ export async function shiftClock(seconds: number): Promise<ShiftedClock> {
   // /dev/shm, and faketime would fail whenever it reused one of their process IDs.
   const script = 'echo "$LD_PRELOAD|$FAKETIME_SHARED"; exec cat';
   const wrapper = spawn('faketime', ['-m', '-f', '+0', 'sh', '-c', script]);
-  const [library = '', shared = ''] = `${await once(wrapper.stdout, 'data')}`.trim().split('|');
+  const line = await Promise.race([once(wrapper.stdout, 'data'), text(wrapper.stderr)]);
+  if (typeof line === 'string') throw new Error(`faketime did not start: ${line}`);
+  const [library = '', shared = ''] = `${line}`.trim().split('|');
   return {
     env: {
       LD_PRELOAD: library,
