@@ -101,7 +101,8 @@ function replStep({ place, code }: Sample): Step {
   const prompted = /^n1\*(?: \S+)?> (.*\n)/gm;
   const typed = [...code.matchAll(prompted)].map(([, line]) => line).join('');
   const shown = code.replaceAll(prompted, '');
-  const command = `mokv repl --continue ${input(typed)}`;
+  // Piped lines count as a script, for which the REPL prints no translations.
+  const command = `mokv repl --continue -c "$(cat ${input(typed)}\n)"`;
   return { place, command, shown, mayFail: /^hint: /m.test(shown) };
 }
 
