@@ -132,7 +132,7 @@ export class Roster {
       'CONDITION_FAILED',
       `other machines cannot reach ${id} at the loopback address ${this.#ownAddress}`,
       {
-        hint: `restart it with '${sh`mokv serve --bind-addr=${suggestBindAddress(port)}`}'; to try a second node on this machine, run '${sh`mokv invite --address=${this.#ownAddress}`}'`,
+        hint: `restart it with 'mokv serve --bind-addr ${suggestBindAddress(port)}'; to try a second node on this machine, run '${sh`mokv invite --address=${this.#ownAddress}`}'`,
       },
     );
   }
