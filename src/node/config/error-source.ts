@@ -1,5 +1,5 @@
 import { MokvError } from '../../shared/errors.ts';
-import { isMissingFile, shownSecretPath } from '../../shared/files/file-error.ts';
+import { isMissingFile, missingPathOf, shownSecretPath } from '../../shared/files/file-error.ts';
 import { type ConfigKeyName, configKeys } from './config-keys.ts';
 import { formatLinePrefix } from './config-source.ts';
 import type { LoadedConfig } from './load-config.ts';
@@ -27,7 +27,9 @@ export function withConfigSource(
       sources[named].type === 'default' && typeof configKeys[named].default === 'object';
     const key = isInCertDir ? 'cert-dir' : named;
     const line = formatLinePrefix(sources, [key]);
-    const isOmitted = isMissingFile(error) && !message.includes(String(values[named]));
+    // If the file's name is omitted, only the setting tells which file is meant.
+    const given = String(values[named]);
+    const isOmitted = shown(given) !== given && missingPathOf(error) === shown(given);
     if (line === '' && !isOmitted) throw error;
     const text = message.startsWith(`${key}: `) ? message : `${key}: ${message}`;
     throw new MokvError(code, `${line}${text}`, { hint, cause });
