@@ -47,8 +47,15 @@ export function shownSecretPath(path: string): string {
   return `${directory.replace(/\/$/, '')}/… (name omitted in case it is a secret)`;
 }
 
-/** Like `toFileError`, for reading a credential. Replaces Node's error too, which has the path in three fields. */
-export function toSecretFileError(cause: unknown, given: string): MokvError {
+/** Like `toFileError`, for reading a file. A name with a space, a brace or `=` may be the content itself. */
+export function toReadError(cause: unknown, given: string, isSecret = false): MokvError {
+  return isSecret || /[\s{=]/.test(given)
+    ? toSecretFileError(cause, given)
+    : toFileError(cause, 'read', given);
+}
+
+/** Replaces Node's error too, which has the path in three fields. */
+function toSecretFileError(cause: unknown, given: string): MokvError {
   const path = errnoCodeOf(cause) === 'ELOOP' ? given : shownSecretPath(given);
   const error = toFileError(cause, 'read', path);
   if (path === given) return error;

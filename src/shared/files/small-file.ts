@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, openSync, promises, readSync, type Sta
 import { MokvError } from '../errors.ts';
 import type { PemSource } from '../formats/pem.ts';
 import { decodeText } from '../formats/text.ts';
-import { toFileError, toSecretFileError } from './file-error.ts';
+import { toReadError } from './file-error.ts';
 
 export const limits = {
   /** Default file size limit. */
@@ -33,7 +33,7 @@ export async function readSmallFile(path: string, rules: FileRules = {}): Promis
     while (!content.isComplete) content.add((await handle.read(content.freeSpace())).bytesRead);
     return content.file;
   } catch (error) {
-    throw rules.isSecret ? toSecretFileError(error, path) : toFileError(error, 'read', path);
+    throw toReadError(error, path, rules.isSecret);
   } finally {
     await handle?.close();
   }
@@ -48,7 +48,7 @@ export function readSmallFileSync(path: string, rules: FileRules = {}): SmallFil
     while (!content.isComplete) content.add(readSync(descriptor, content.freeSpace()));
     return content.file;
   } catch (error) {
-    throw rules.isSecret ? toSecretFileError(error, path) : toFileError(error, 'read', path);
+    throw toReadError(error, path, rules.isSecret);
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }

@@ -13,7 +13,7 @@ import { tokenSuffix } from '../../../client/contexts/parse-contexts.ts';
 import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
-import { isMissingFile, toSecretFileError } from '../../../shared/files/file-error.ts';
+import { isMissingFile, toReadError } from '../../../shared/files/file-error.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -40,7 +40,7 @@ export async function importContext(
   rejectSecret(file, 'the argument');
   const from = file === '-' ? 'stdin' : file;
   const text = await readDocument(run, file).catch((cause: unknown) => {
-    const error = file === '-' ? cause : toSecretFileError(cause, file);
+    const error = file === '-' ? cause : toReadError(cause, file, true);
     if (!isMissingFile(error)) throw error;
     throw wrapError(error, {
       hint: "an administrator creates an access file with 'mokv user add NAME --out FILE'",

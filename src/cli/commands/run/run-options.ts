@@ -170,7 +170,7 @@ export function parseTemplateFlag({ template = [], once }: RunOptions): Template
     if (source && target !== '' && more === undefined && (target || once))
       return { source, target: standardOutput.test(target ?? '') ? undefined : target };
     throw usageError(
-      `invalid --template ${quoted(given)}: expected IN:OUT`,
+      'invalid --template: expected IN:OUT, the names of two files',
       'use --reload to run a command; with --once, omit :OUT to print the result',
     );
   });

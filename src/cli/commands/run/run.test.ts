@@ -36,6 +36,8 @@ it.each([
   ['--prefix c/ --dir ~/d --keep-names -- true', '--env if --dir or --template is set'],
   ['--prefix c/ -- ~/in/none', 'command not found'],
   ['--prefix c/ -- ~/in', 'not executable'],
+  ['--prefix c/ --once --template pw=hunter2{{key.a}}', 'name omitted'],
+  ['--prefix c/ --template pw:hunter2:{{key.a}}', 'invalid --template: expected'],
 ])('rejects %s and changes nothing', async (line, message) => {
   await expectRefusal(line, 2, message);
   expect([readdirSync(at('.')), read('in')]).toEqual([['in'], '{{ key.a }}']);

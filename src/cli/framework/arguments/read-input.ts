@@ -4,11 +4,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { onAbort } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import {
-  shownSecretPath,
-  toFileError,
-  toSecretFileError,
-} from '../../../shared/files/file-error.ts';
+import { shownSecretPath, toReadError } from '../../../shared/files/file-error.ts';
 import {
   documentCharsMax,
   type Input,
@@ -96,8 +92,7 @@ export function openInput(context: InputContext, file: string | undefined): Inpu
     try {
       yield* streamChunks(stream, context.signal);
     } catch (error) {
-      // A name like this may be the document itself.
-      throw /[\s{=]/.test(name) ? toSecretFileError(error, name) : toFileError(error, 'read', name);
+      throw toReadError(error, name);
     }
   }
   return { name, path, chunks: chunks() };
@@ -177,7 +172,7 @@ async function readFileValue(file: string, signal: AbortSignal): Promise<Buffer>
 }
 
 function valueFileError(error: unknown, file: string): MokvError {
-  const cause = toSecretFileError(error, file);
+  const cause = toReadError(error, file, true);
   const hint = `a value that starts with @ is read from a file; for literal text, use @@${shownSecretPath(file) === file ? file : 'TEXT'}`;
   return new MokvError('USAGE', cause.message, { hint, cause });
 }
