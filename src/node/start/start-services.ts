@@ -93,8 +93,8 @@ export async function startServices(
   const access = { users, authorization: users ?? authorization };
   const accessWriter = users && new AccessWriter(node, users, options.forwarding);
   options.membership.pendingVoters.writer = accessWriter;
-  const anyWriter = accessWriter ?? new AccessWriter(node, authorization, options.forwarding);
-  const coverage = startCoverageRecorder(shutdown, options, anyWriter);
+  const writer = accessWriter ?? new AccessWriter(node, authorization, options.forwarding);
+  const coverage = startCoverageRecorder(shutdown, options, writer);
   const memory = new CallMemory(node, config.limits);
   const activity = new ClientActivity(node);
   const store = new StoreService({
@@ -137,7 +137,7 @@ export async function startServices(
       }),
       clientsRpc({ ...access, node, activity }),
       ...administrationRpcs(options.administration),
-      ...snapshotRpcs({ ...options, readListed: () => readUnenforcedCrl(config) }),
+      ...snapshotRpcs({ ...options, writer, readListed: () => readUnenforcedCrl(config) }),
       ...accessControlRpcs(options, accessWriter, sharing),
     ],
     probes: probeRpcs({ ...options, store }),
@@ -148,7 +148,7 @@ export async function startServices(
   served.rpcs.push(...healthRpcs(readiness, served.rpcs, config.limits.connectionsMax));
   if (config.reflection) served.rpcs.push(...(await reflectionRpcs(served.rpcs)));
   options.forwarding.start(
-    [...served.rpcs, ...roundRpcs(batches), restoreStepRpc(node), ...sharing.peerRpcs],
+    [...served.rpcs, ...roundRpcs(batches), restoreStepRpc({ node, writer }), ...sharing.peerRpcs],
     interceptors.forPeers,
   );
   const handlers = startGrpc(shutdown, served, options);

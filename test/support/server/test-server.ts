@@ -197,7 +197,7 @@ export class TestServer {
         { readSigner: rejectUnmanaged, report: rejectUnmanaged, install: rejectUnmanaged },
         writer,
       ),
-      ...snapshotRpcs({ ...operators, readListed: async () => this.node.listed }),
+      ...snapshotRpcs({ ...operators, writer, readListed: async () => this.node.listed }),
       ...accessRpcs(node, this.#access, this.users),
       ...policyRpcs({ node, authorization: this.#access, writer, shared: unsharedState }),
       ...subjectRpcs(node, writer, authority.userSigner, journal),

@@ -22,6 +22,9 @@ import { type LocalNode, propose, usableClusterVersion } from '../local-node.ts'
 import { waitUntilEnforced } from './propagation.ts';
 import type { AccessState } from './subject-changes.ts';
 
+const concurrentChange = 'users or roles were modified concurrently';
+const tryAgain = 'nothing was changed; try again';
+
 /** What to commit atomically. If both `subject` and `trust` are unset, nothing is committed. */
 export interface Decision {
   /** The user or role to store or, with `isRemoved`, to remove. */
@@ -111,8 +114,24 @@ export class AccessWriter<Users extends Pick<ClusterUsers, 'policy'> = ClusterUs
         ...this.#toChange(state, decision),
       });
       if (outcome.type === 'done') return decision;
-      throw new MokvError('UNAVAILABLE', 'users or roles were modified concurrently', {
-        hint: 'nothing was changed; try again',
+      throw new MokvError('UNAVAILABLE', concurrentChange, { hint: tryAgain });
+    });
+  }
+
+  /**
+   * Runs `replace` between two changes, so that it overwrites none that it has not seen.
+   * @throws CONDITION_FAILED with the reason `users-changed` if the users are no longer at `version`
+   */
+  replaceUsers<Result>(
+    actor: Actor,
+    version: number,
+    replace: () => Promise<Result>,
+  ): Promise<Result> {
+    return this.#runSerially(async () => {
+      if ((await this.readState(actor)).subjects.version === version) return replace();
+      throw new MokvError('CONDITION_FAILED', concurrentChange, {
+        hint: tryAgain,
+        metadata: { reason: 'users-changed' },
       });
     });
   }

@@ -10,9 +10,18 @@ import { callLeader, isLeader } from '../grpc/leader-calls.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import type { ServedCall } from '../grpc/served-call.ts';
 import { type LocalNode, propose } from '../local-node.ts';
+import type { AccessWriter } from './access-writer.ts';
 
-/** Applies one restore command on the leader. The final command resolves with the store revision. */
-export type RestoreStep = (command: Command) => Promise<number>;
+/**
+ * Applies one restore command on the leader. The final command resolves with the store revision. If it replaces the
+ * users, pass the version from which it was planned.
+ */
+export type RestoreStep = (command: Command, usersVersion?: number) => Promise<number>;
+
+export interface RestoreTarget {
+  readonly node: LocalNode;
+  readonly writer: Pick<AccessWriter, 'replaceUsers'>;
+}
 
 const stepMethod = method(
   clusterService.restoreSnapshot.path,
@@ -24,22 +33,26 @@ const stepMethod = method(
  * Returns a function that applies restore commands. The node serving the call parses the snapshot itself. If it is a
  * follower, it forwards each command to the leader on the caller's behalf.
  */
-export function createRestoreStep(node: LocalNode, call: ServedCall): RestoreStep {
+export function createRestoreStep(target: RestoreTarget, call: ServedCall): RestoreStep {
   const { leaderCalls, caller, clientRetries } = call;
-  return async (command) => {
+  return async (command, usersVersion) => {
     // Staged keys are invisible to clients, and must be dropped even if the caller has lost access.
     const actor = command === dropStaged ? internal : caller;
-    if (leaderCalls === undefined || isLeader(node)) return apply(node, actor, command);
+    if (leaderCalls === undefined || isLeader(target.node))
+      return apply(target, actor, command, usersVersion);
+    const message = toCommandMessage(command);
+    const { finishRestore } = message;
+    if (finishRestore?.subjects)
+      finishRestore.subjects = { ...finishRestore.subjects, version: usersVersion ?? 0 };
     // Don't forward the call's deadline. If the restore times out, the cleanup command that discards the partially
     // restored keys must still reach the leader.
     const options = { caller, clientRetries };
-    const step = callLeader(leaderCalls, stepMethod, toCommandMessage(command), options);
-    return (await step).revision;
+    return (await callLeader(leaderCalls, stepMethod, message, options)).revision;
   };
 }
 
 /** The leader's handler for restore steps forwarded by followers. Shares the RestoreSnapshot method path. */
-export function restoreStepRpc(node: LocalNode): Rpc {
+export function restoreStepRpc(target: RestoreTarget): Rpc {
   return unary({
     method: stepMethod,
     requires: { type: 'cluster', actions: ['admin'] },
@@ -50,14 +63,24 @@ export function restoreStepRpc(node: LocalNode): Rpc {
           ? { keys: finishRestore.keys ?? 0, ...(finishRestore.subjects && { with_users: true }) }
           : undefined,
     },
-    handle: async (message, { caller }) => ({
-      revision: await apply(node, caller, parseRestoreCommand(message)),
-    }),
+    handle: async (message, { caller }) => {
+      const usersVersion = message.finishRestore?.subjects?.version;
+      return { revision: await apply(target, caller, parseRestoreCommand(message), usersVersion) };
+    },
   });
 }
 
-async function apply(node: LocalNode, actor: Actor, command: Command): Promise<number> {
-  const outcome = await propose(node, actor, command);
+async function apply(
+  { node, writer }: RestoreTarget,
+  actor: Actor,
+  command: Command,
+  usersVersion: number | null | undefined,
+): Promise<number> {
+  const submit = () => propose(node, actor, command);
+  // At version 0, the cluster had no credential to withdraw.
+  const outcome = await (usersVersion
+    ? writer.replaceUsers(actor, usersVersion, submit)
+    : submit());
   return outcome.type === 'restored' ? outcome.revision : 0;
 }
 

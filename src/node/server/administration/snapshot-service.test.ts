@@ -3,9 +3,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { setUser, someUser } from '../../../../test/support/kv/subjects.ts';
 import { sendAll } from '../../../../test/support/server/grpc-streams.ts';
 import { fixedBudget } from '../../../../test/support/server/quota.ts';
-import { readAll, TestServer } from '../../../../test/support/server/test-server.ts';
+import { call, readAll, TestServer } from '../../../../test/support/server/test-server.ts';
 import { mokv } from '../../../api/gen/messages.js';
-import { clusterService } from '../../../api/services.ts';
+import { accessService, clusterService } from '../../../api/services.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
@@ -272,6 +272,26 @@ describe('a snapshot over the API', () => {
         { ...someUser('eve'), tokens: [], passwordHash: '' },
       ]);
       expect(server.node.subjects.trust.acceptsTokens).toBe(false);
+    });
+
+    it('leaves out the token of a user whose removal commits just before the restore', async () => {
+      const { node } = server;
+      const { promise: committed, resolve: commit } = Promise.withResolvers<void>();
+      node.proposal = async (command) => {
+        if (command.type !== 'stageRestore') await committed;
+        return node.apply(command);
+      };
+      const client = await server.connectAs('root');
+      const revoking = call(client, accessService.removeSubject, { name: 'bob' });
+      await expect.poll(() => node.commands.at(-1)?.type).toBe('setSubject');
+      const { barriers } = node;
+      const restoring = restored(parts, false, 'startWithUsers');
+      // The restore waits for the log when it begins, and again when it plans the users.
+      await expect.poll(() => node.barriers).toBe(barriers + 2);
+      commit();
+      expect((await revoking).response).toBeDefined();
+      expect((await restoring).response?.revoked).toContain('token id of bob');
+      expect(user('bob')?.tokens).toEqual([]);
     });
 
     it('reinstates them on request', async () => {

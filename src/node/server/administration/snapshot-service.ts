@@ -12,7 +12,7 @@ import { addFootprints, estimateMinFootprint, withLeases } from '../../kv/footpr
 import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
-import type { RestoredAccess } from '../../kv/subjects.ts';
+import type { RestoredAccess, Subjects } from '../../kv/subjects.ts';
 import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
 import type { Journal } from '../../observability/journal.ts';
@@ -28,7 +28,7 @@ import {
   type BackupSummary,
   malformedSnapshotError,
 } from './backup-reader.ts';
-import { createRestoreStep, type RestoreStep } from './restore-steps.ts';
+import { createRestoreStep, type RestoreStep, type RestoreTarget } from './restore-steps.ts';
 import { planCredentials, withListed } from './restored-credentials.ts';
 import { keepCertificateRecords, revokeDroppedUsers } from './revocation-changes.ts';
 import { saveSnapshot } from './save-snapshot.ts';
@@ -38,8 +38,7 @@ const limits = {
   chunkBytes: 4096,
 } as const;
 
-export interface SnapshotServiceOptions {
-  readonly node: LocalNode;
+export interface SnapshotServiceOptions extends RestoreTarget {
   readonly journal: Journal;
   /** Reads the certificates in the node's own CRL, if it does not enforce that file. */
   readListed(): Promise<readonly RevokedCertificate[]>;
@@ -98,6 +97,12 @@ async function restoreSnapshot(
   }
 }
 
+interface AccessPlan {
+  /** The cluster's users, from which `access` was computed. */
+  readonly subjects: Subjects;
+  readonly access: RestoredAccess;
+}
+
 class Restore {
   readonly #node: LocalNode;
   readonly #readListed: SnapshotServiceOptions['readListed'];
@@ -120,11 +125,11 @@ class Restore {
   readonly #totals = { leases: 0, keptBytes: 0, kept: { bytes: 0, heapBytes: 0 } };
   #discardsStore = false;
 
-  constructor({ node, readListed }: SnapshotServiceOptions, call: ServedCall) {
+  constructor({ node, writer, readListed }: SnapshotServiceOptions, call: ServedCall) {
     this.#readListed = readListed;
     this.#node = node;
     this.#slices = node.pacer.slices('bulk');
-    this.#step = createRestoreStep(node, call);
+    this.#step = createRestoreStep({ node, writer }, call);
     this.#call = call;
   }
 
@@ -152,22 +157,33 @@ class Restore {
     const { keys: keysBefore, revision } = this.#node.status();
     await this.#stage();
     await this.#staging;
-    // After the last wait, so that it sees the latest revocations.
-    const { access, revoked } = await this.#planAccess(backup);
-    const keepsVersions = this.#keepsVersions;
-    const response = { keys: backup.keys, keysBefore, keepsVersions, revoked };
-    if (this.isDryRun) return { ...response, revision };
-    return { ...response, revision: await this.#finishRestore(backup, access) };
+    for (;;) {
+      const { revoked, ...plan } = await this.#planAccess(backup);
+      const response = {
+        keys: backup.keys,
+        keysBefore,
+        keepsVersions: this.#keepsVersions,
+        revoked,
+      };
+      if (this.isDryRun) return { ...response, revision };
+      try {
+        return { ...response, revision: await this.#finishRestore(backup, plan) };
+      } catch (error) {
+        const isStale = error instanceof MokvError && error.metadata.reason === 'users-changed';
+        if (!isStale || this.#call.cancelled) throw error;
+      }
+    }
   }
 
-  async #planAccess(saved: BackupSummary): Promise<{ access: RestoredAccess; revoked: string[] }> {
+  async #planAccess(saved: BackupSummary): Promise<AccessPlan & { revoked: string[] }> {
     const node = this.#node;
     const id = node.read(this.#call.caller).view().cluster?.id;
     const isOwn = saved.clusterId === id;
     const listed = isOwn ? [] : await this.#readListed();
     if (this.withUsers) await node.readBarrier();
+    const { subjects } = node.summary;
     const { backup, revoked } = this.withUsers
-      ? planCredentials(saved, { id, subjects: node.summary.subjects }, this.#withRevoked)
+      ? planCredentials(saved, { id, subjects }, this.#withRevoked)
       : { backup: saved, revoked: [] };
     const source = {
       subjects: backup.subjects,
@@ -177,7 +193,7 @@ class Restore {
     };
     const { versionHolders } = node.status().raft;
     const access = accessToRestore(source, this.withUsers, this.#version, versionHolders);
-    return { access, revoked };
+    return { subjects, access, revoked };
   }
 
   async #begin(start: mokv.v1.IRestoreStart, withUsers: boolean): Promise<void> {
@@ -240,11 +256,10 @@ class Restore {
    * Replaces the store with the staged keys. The state machine rejects the command if those keys were dropped, e.g.
    * because another restore started.
    */
-  #finishRestore(backup: BackupSummary, access: RestoredAccess): Promise<number> {
+  #finishRestore(backup: BackupSummary, { subjects, access }: AccessPlan): Promise<number> {
     const { keys, leases, kept } = backup;
     const revision = this.#targetRevision(backup) ?? 0;
     const lastLeaseId = this.#keepsVersions ? revision : 0;
-    const { subjects } = this.#node.summary;
     const finish = {
       restoreId: this.#id,
       keys,
@@ -256,12 +271,15 @@ class Restore {
         ? keepCertificateRecords(subjects, revokeDroppedUsers(subjects, access, unixTimeMs()))
         : access),
     };
-    return this.#step({ type: 'finishRestore', ...finish }).catch((error: unknown) => {
-      if (!(error instanceof MokvError) || error.code !== 'INVALID_ARGUMENT') throw error;
-      throw this.#hasLeaderChanged
-        ? interruptedError('the leader changed')
-        : supersededError(error);
-    });
+    const usersVersion = this.withUsers ? subjects.version : undefined;
+    return this.#step({ type: 'finishRestore', ...finish }, usersVersion).catch(
+      (error: unknown) => {
+        if (!(error instanceof MokvError) || error.code !== 'INVALID_ARGUMENT') throw error;
+        throw this.#hasLeaderChanged
+          ? interruptedError('the leader changed')
+          : supersededError(error);
+      },
+    );
   }
 
   /** Drops the staged keys. If this fails, the next leader drops them. */
