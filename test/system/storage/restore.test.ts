@@ -118,6 +118,28 @@ describe('a snapshot restore', () => {
     );
   });
 
+  it('revives no token that is revoked during a restore through a follower', async () => {
+    const name = `user${Date.now()}`;
+    await client.access.changeSubject({ name, add: true });
+    await client.access.setTokenAuth({ enabled: true });
+    const tokens = await Promise.all(
+      Array.from({ length: 30 }, () => client.access.createToken({ user: name, ttlMs: 600_000 })),
+    );
+    const data = Buffer.concat(await save());
+    const digest = createHash('sha256').update(data).digest();
+    const unaware = new RawClient((await cluster.follower()).endpoint, cluster.home);
+    const requests = [{ startWithUsers: {} }, { data }, { digest }];
+    // The revocations commit one at a time, so that they span the restore.
+    const [{ code }] = await Promise.all([
+      sendAll(unaware.channel, clusterService.restoreSnapshot, requests),
+      ...tokens.map(({ token }) => client.access.revokeToken(token?.id ?? '')),
+    ]);
+    unaware.close();
+    expect(code).toBe('OK');
+    const { subjects } = await client.access.listSubjects();
+    expect(subjects.find((one) => one.name === name)?.tokens).toEqual([]);
+  });
+
   it.each(['the leader', 'all nodes'])(
     'leaves the store unchanged and discards staged keys after killing %s midway',
     async (who) => {
