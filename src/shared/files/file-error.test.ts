@@ -1,5 +1,6 @@
+import { inspect } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { toFileError } from './file-error.ts';
+import { isMissingFile, toFileError, toReadError } from './file-error.ts';
 
 describe('toFileError', () => {
   it.each([
@@ -17,5 +18,19 @@ describe('toFileError', () => {
       message: `cannot read /a: ${reason}`,
       cause,
     });
+  });
+});
+
+describe('toReadError', () => {
+  it.each([
+    ['ENOENT', true],
+    ['ENAMETOOLONG', true],
+    ['EACCES', false],
+    ['EIO', false],
+  ])('omits a name that may be content, and %s counts as missing: %s', (code, isMissing) => {
+    const name = 'password = hunter2';
+    const error = toReadError(Object.assign(new Error(`open '${name}'`), { code }), name);
+    expect(inspect(error)).not.toContain('hunter2');
+    expect(isMissingFile(error)).toBe(isMissing);
   });
 });

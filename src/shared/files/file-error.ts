@@ -61,8 +61,13 @@ function toSecretFileError(cause: unknown, given: string): MokvError {
   if (path === given) return error;
   if (error.code === 'FILE_PERMISSION')
     return new MokvError('FILE_PERMISSION', `cannot read ${path}: permission denied`);
-  return toFileError(Object.assign(new Error('ENOENT'), { code: 'ENOENT', path }), 'read', path);
+  const errno = errnoCodeOf(cause) ?? 'unknown error';
+  const code = noSuchPathCodes.includes(errno) ? 'ENOENT' : errno;
+  return toFileError(Object.assign(new Error(code), { code, path }), 'read', path);
 }
+
+/** The last two are for text that is too long for a path, or has a NUL. */
+const noSuchPathCodes = ['ENOTDIR', 'ENAMETOOLONG', 'ERR_INVALID_ARG_VALUE'];
 
 export function errnoCodeOf(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string'
