@@ -85,16 +85,16 @@ export class StoreWrites {
   }
 
   /**
-   * Proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached,
-   * OUTCOME_UNKNOWN on timeout, or any error from `LocalNode.submit`.
+   * Proposes a write. Rejects with RESOURCE_EXHAUSTED if a limit is reached, OUTCOME_UNKNOWN on timeout, or any error
+   * from `LocalNode.submit`.
    */
   propose(caller: Caller, command: Command): Promise<CommandOutcome> {
     return new Promise((applied, failed) => this.begin(caller, command, { applied, failed }));
   }
 
   /**
-   * Callback version of `propose`. A write beyond a limit calls the listener synchronously. Writes
-   * with the same `sequence` are applied in order.
+   * Callback version of `propose`. A write beyond a limit calls the listener synchronously. Writes with the same
+   * `sequence` are applied in order.
    */
   begin(caller: Caller, command: Command, listener: WriteListener, sequence?: object): void {
     const { user } = caller;

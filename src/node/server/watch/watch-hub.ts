@@ -74,8 +74,8 @@ export class WatchHub {
   }
 
   /**
-   * Streams every change in the watcher's range to the encoder, starting at `firstRevision`. Delivery begins after this call
-   * returns.
+   * Streams every change in the watcher's range to the encoder, starting at `firstRevision`. Delivery begins after
+   * this call returns.
    */
   open(watcher: Watcher, firstRevision: number, encoder: WatchEncoder): Watch {
     this.#following ??= this.#follow();
