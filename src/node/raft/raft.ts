@@ -315,9 +315,8 @@ export class Raft {
    * a snapshot is due even if the log is short.
    */
   awaitsSnapshot(appliedIndex: number): boolean {
-    const { persistence, snapshot } = this.#state;
-    const { sealedIndex } = persistence;
-    if ((snapshot?.index ?? 0) < sealedIndex && sealedIndex <= appliedIndex) return true;
+    const { sealedIndex } = this.#state.persistence;
+    if (this.snapshotIndex < sealedIndex && sealedIndex <= appliedIndex) return true;
     return isSnapshotAwaited(this.#state, appliedIndex);
   }
 
@@ -371,6 +370,11 @@ export class Raft {
     const { log } = this.#state;
     const from = Math.max(log.firstIndex, log.lastIndex - count + 1);
     return { entries: log.slice(from, log.lastIndex), firstIndex: log.firstIndex };
+  }
+
+  /** The last index of the current snapshot, or 0. */
+  get snapshotIndex(): number {
+    return this.#state.snapshot?.index ?? 0;
   }
 
   /** The highest index known to be durable on a quorum. */

@@ -37,6 +37,11 @@ beforeEach(() => {
 
 /** Installs a snapshot whose only key has the index as its value. */
 function install(index: number): void {
+  receive(index);
+  harness.settle();
+}
+
+function receive(index: number): void {
   const store = new Store();
   store.advanceTo(1);
   for (let at = 2; at <= index; at += 1) {
@@ -47,7 +52,6 @@ function install(index: number): void {
   const snapshot = { index, term: 2, configuration, configurationIndex: 1 };
   harness.saveSnapshot(snapshot, [...encodeSnapshot(store.state())]);
   harness.replica.receive({ ...envelope, type: 'installSnapshot', rpcId: index, snapshot });
-  harness.settle();
 }
 
 /** Holds a view that cannot be canceled, like a local snapshot in progress. */
@@ -78,6 +82,34 @@ it('drops the store if the heap cannot hold both', () => {
   harness.snapshotFootprint = { bytes: 0, heapBytes: 2 * node.memory.storeMax.heapBytes };
   install(6);
   expect(node.hasStore).toBe(false);
+});
+
+it('keeps a received snapshot before its log reset is durable', () => {
+  receive(6);
+  harness.turn();
+  expect([harness.keptSnapshot, harness.restored]).toEqual([6, [3]]);
+});
+
+describe('with a snapshot whose file is gone', () => {
+  beforeEach(() => {
+    receive(6);
+    harness.snapshots.delete(6);
+    harness.settle();
+  });
+
+  it('waits for a newer one whose log reset is not durable yet', () => {
+    receive(9);
+    harness.turn();
+    loads.shift()?.();
+    harness.settle();
+    finishLoads();
+    expect(harness.restored).toEqual([3, 9]);
+  });
+
+  it('fails if there is no newer one', () => {
+    loads.shift()?.();
+    expect(harness.failures).toEqual([new Error('the snapshot is gone')]);
+  });
 });
 
 describe('with a snapshot that does not fit next to the store', () => {

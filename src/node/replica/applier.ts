@@ -34,6 +34,8 @@ interface ApplyListener {
   applied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void;
   dropped(): void;
   restored(meta: SnapshotMeta): void;
+  /** Whether Raft has accepted a newer snapshot, which it passes to `restore` once its log reset is durable. */
+  isSuperseded(meta: SnapshotMeta): boolean;
   /** Called when a snapshot load finishes. Runs `work`, handles any error it throws, and resumes the replica loop. */
   resume(work: () => void): void;
 }
@@ -59,6 +61,7 @@ export class Applier {
   #restoring: SnapshotMeta | undefined;
   /** Resumes a snapshot load that is waiting for readers of the old store to release its memory. */
   #paused: Done<void> | undefined;
+  #isLoading = false;
   #isStopped = false;
 
   constructor(
@@ -112,10 +115,9 @@ export class Applier {
   }
 
   restore(meta: SnapshotMeta): void {
-    const isLoading = this.isRestoring;
     this.#restoring = meta;
     this.#waiting = [];
-    if (!isLoading) this.#load(meta);
+    if (!this.#isLoading) this.#load(meta);
   }
 
   /** Cancels any snapshot load in progress so that the snapshot file is closed. */
@@ -165,13 +167,17 @@ export class Applier {
   }
 
   #load(meta: SnapshotMeta): void {
+    this.#isLoading = true;
     const loaded: Done<Store> = (error, store) => {
       this.#listener.resume(() => {
+        this.#isLoading = false;
         this.#memory.used.incoming = 0;
         if (this.#restoring !== undefined && this.#restoring !== meta) {
           this.#load(this.#restoring);
           return;
         }
+        // Storage may have removed a superseded snapshot before it was opened.
+        if (error !== undefined && this.#listener.isSuperseded(meta)) return;
         if (error !== undefined) throw error;
         invariant(store !== undefined, 'loading a snapshot must produce a store');
         this.#onRestored(meta, store);

@@ -49,6 +49,8 @@ export interface ReplicaDisk {
     done: Done<void>,
     isUrgent: () => boolean,
   ): void;
+  /** Keeps this snapshot, in place of the last one kept, however many newer files arrive. */
+  keepSnapshot(index: number): void;
   loadSnapshot(meta: SnapshotMeta, done: Done<Store>, reserve: Reserve): void;
 }
 

@@ -101,6 +101,7 @@ export class Replica {
       applied: (entry, outcomes, timeMs) => this.#onApplied(entry, outcomes, timeMs),
       dropped: () => syncMemory(memory, undefined, raft),
       restored: (meta) => this.#onRestored(meta),
+      isSuperseded: ({ index }) => raft.snapshotIndex > index,
       resume: (work) =>
         this.#guard(() => {
           work();
@@ -449,6 +450,7 @@ export class Replica {
    */
   #pump(): void {
     const output = this.#raft.takeOutput();
+    this.#ports.disk.keepSnapshot(this.#raft.snapshotIndex);
     for (const message of output.messages) {
       const includesTime = message.type === 'readIndexResponse';
       this.#ports.send(includesTime ? { ...message, timeMs: this.timeMs } : message);

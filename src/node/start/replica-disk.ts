@@ -105,6 +105,7 @@ export function replicaDisk(
       const paced = withPauses(chunks, pacer, () => storage.isClosed || isUrgent());
       settle(saveSnapshot(storage, meta, paced), done);
     },
+    keepSnapshot: (index) => storage.keepSnapshot(index),
     loadSnapshot: (meta, done, reserve) => {
       const loading = loadStore(storage, meta, (progress) => {
         onProgress?.(progress);

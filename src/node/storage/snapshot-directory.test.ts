@@ -123,6 +123,16 @@ describe('the snapshot directory', () => {
     ]);
   });
 
+  it('keeps the snapshot in use, and one that has just arrived, behind two newer ones', async () => {
+    const snapshots = await newDirectory();
+    snapshots.indexInUse = 10;
+    for (const index of [10, 30, 40, 20]) await save(snapshots, index, Buffer.alloc(10));
+    expect(snapshots.names.map(({ index }) => index)).toEqual([40, 30, 20, 10]);
+    snapshots.indexInUse = 40;
+    await save(snapshots, 50, Buffer.alloc(10));
+    expect((await readdir(snapshots.path)).sort()).toEqual(['40-2.snap', '50-2.snap']);
+  });
+
   it('throws NOT_FOUND for a snapshot that newer ones have replaced', async () => {
     const snapshots = await newDirectory();
     for (const index of [1, 2, 3]) await save(snapshots, index, Buffer.alloc(10));

@@ -27,6 +27,8 @@ export class SnapshotDirectory {
   /** The snapshots on disk, newest first. */
   #names: readonly SnapshotName[];
   #sinks = 0;
+  /** The snapshot that Raft may still load or send, which newer files must not displace. */
+  indexInUse = 0;
   /** Snapshots currently being read, keyed by path. */
   readonly #readings = new Map<string, ActiveRead>();
 
@@ -141,7 +143,9 @@ export class SnapshotDirectory {
     if (!this.has({ index, term })) {
       this.#names = [...this.#names, { index, term }].sort(newestFirst);
     }
-    for (const name of this.#names.slice(limits.snapshotsKept)) await this.remove(name);
+    // Newer snapshots may be ones that Raft rejected, because the term changed while they arrived.
+    for (const name of this.#names.slice(limits.snapshotsKept))
+      if (name.index !== index && name.index !== this.indexInUse) await this.remove(name);
   }
 }
 

@@ -281,7 +281,7 @@ export class SnapshotSink {
     });
   }
 
-  /** Resolves once the snapshot is durable under its final name and all but the newest two snapshots are removed. */
+  /** Resolves once the snapshot is durable under its final name and the snapshots that it displaces are removed. */
   async commit(): Promise<void> {
     await this.#exclusively(async () => {
       const trailer = encodeTrailer({

@@ -124,6 +124,10 @@ export class Storage {
     return this.#files.snapshots.createSink(meta);
   }
 
+  keepSnapshot(index: number): void {
+    this.#files.snapshots.indexInUse = index;
+  }
+
   /**
    * Yields the payload in 256 KiB chunks, verifying the checksum before the last one. Throws NOT_FOUND if newer
    * snapshots have replaced this one, CORRUPT, or DISK.

@@ -87,6 +87,10 @@ export class ProcessDisk implements SnapshotReceivingDisk {
     );
   }
 
+  keepSnapshot(index: number): void {
+    this.#disk.keepSnapshot(index);
+  }
+
   loadSnapshot(meta: SnapshotMeta, done: Done<Store>, reserve: Reserve): void {
     const { scheduler, rng, watch, profile, marks } = this.#world;
     const process = this.#process;

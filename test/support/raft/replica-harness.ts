@@ -25,6 +25,7 @@ export class ReplicaHarness {
   readonly sent: RaftMessage[] = [];
   readonly failures: unknown[] = [];
   readonly restored: number[] = [];
+  keptSnapshot = 0;
   readonly changes: RevisionChange[] = [];
   readonly replica: Replica;
   now = 0;
@@ -180,7 +181,14 @@ export class ReplicaHarness {
           );
           this.onSaving(() => done(undefined, undefined));
         },
+        keepSnapshot: (index) => {
+          this.keptSnapshot = index;
+        },
         loadSnapshot: (meta, done, reserve) => {
+          if (!this.snapshots.has(meta.index)) {
+            this.onLoading(() => done(new Error('the snapshot is gone'), undefined));
+            return;
+          }
           const reader = new SnapshotReader(meta.index);
           for (const chunk of this.snapshots.get(meta.index) ?? []) reader.push(chunk);
           this.#deferred.push(() =>
