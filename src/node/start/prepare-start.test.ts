@@ -4,6 +4,7 @@ import { freePorts } from '../../../test/support/free-port.ts';
 import { managedHomeForEachTest } from '../../../test/support/managed-home.ts';
 import type { ConfigInput } from '../config/config-source.ts';
 import { startNode } from '../embed.ts';
+import { copyAside } from '../storage/set-aside.ts';
 import { checkStart, prepareStart } from './prepare-start.ts';
 
 const home = managedHomeForEachTest();
@@ -25,6 +26,14 @@ describe('MOKV_INSECURE', () => {
       logger: () => undefined,
     });
   }
+
+  it('does not open a copy that a node with TLS has set aside', async () => {
+    await serveOnce({});
+    const copy = await copyAside((await home.load({})).config.dataDir, 'before');
+    await expect(checkStart(await inherit({ 'data-dir': copy }), home.log)).rejects.toThrow(
+      `MOKV_INSECURE would disable TLS for ${copy}`,
+    );
+  });
 
   it('removes TLS from a data directory only together with the flag or the key', async () => {
     await serveOnce({});

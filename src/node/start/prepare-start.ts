@@ -31,6 +31,7 @@ import { policyCopyPath, readRules } from '../server/access/rule-files.ts';
 import { checkAppending, checkDataDirectory, checkDirectory } from '../storage/check-access.ts';
 import { exists } from '../storage/directory.ts';
 import { readDataOwner, rejectForeignData } from '../storage/node-file.ts';
+import { asidePath } from '../storage/set-aside.ts';
 import { checkGossipKey } from './start-gossip.ts';
 
 const limits = { backupDirectoryMs: 3000 } as const;
@@ -114,7 +115,10 @@ async function rejectInheritedInsecure({ config, values, sources }: LoadedConfig
   const isManaged = managed?.some(
     ({ key, value }) => key === 'data-dir' && resolve(certDir, `${value}`) === dataDir,
   );
-  if (!isManaged && !(await exists(policyCopyPath(dataDir)))) return;
+  const isAside = dataDir.startsWith(asidePath(dirname(dataDir), ''));
+  const served = isAside ? [dataDir, dirname(dataDir)] : [dataDir];
+  const copies = await Promise.all(served.map((dir) => exists(policyCopyPath(dir))));
+  if (!isManaged && !copies.includes(true)) return;
   const message = `MOKV_INSECURE would disable TLS for ${dataDir}, which belongs to a node with TLS`;
   throw new MokvError('CONFIG', message, {
     hint: 'unset MOKV_INSECURE; to give anyone full access to this data, pass --insecure or set insecure in the config file',
