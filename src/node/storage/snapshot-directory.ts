@@ -151,8 +151,8 @@ export class SnapshotDirectory {
 
 const limits = {
   /**
-   * Number of snapshots kept on disk. The older one is a fallback if the newest is corrupt and the log still goes back
-   * far enough.
+   * Number of snapshots kept, besides the one in use and the last to arrive. The older one is a fallback if the newest
+   * is corrupt and the log still goes back far enough.
    */
   snapshotsKept: 2,
 } as const;
