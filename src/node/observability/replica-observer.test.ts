@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { CapturedLog } from '../../../test/support/captured-log.ts';
 import type { Configuration } from '../raft/membership/configuration.ts';
-import type { RaftEvent } from '../raft/output.ts';
+import type { ReplicaEvent } from '../replica/ports.ts';
 import { Journal } from './journal.ts';
 import { createRaftReporter } from './replica-observer.ts';
 
 const n1 = { id: 'n1', address: 'host:1', suffrage: 'voter' } as const;
 const n2 = { id: 'n2', address: 'host:2', suffrage: 'nonvoter' } as const;
 
-function toldOf(events: readonly RaftEvent[]): unknown {
+function toldOf(events: readonly ReplicaEvent[]): unknown {
   const journal = new Journal(() => 1);
   const tell = createRaftReporter('n1', new CapturedLog(), journal);
   for (const event of events) tell(event);
   return journal.after(0).map(({ type, text, cause }) => [type, text, cause]);
 }
 
-function configured(index: number, ...servers: Configuration['servers']): RaftEvent {
-  return { type: 'configurationChanged', configuration: { servers }, index };
+function configured(index: number, ...servers: Configuration['servers']): ReplicaEvent {
+  return { type: 'configurationCommitted', configuration: { servers }, configurationIndex: index };
 }
 
 describe('Raft events in the journal', () => {
@@ -44,7 +44,7 @@ describe('Raft events in the journal', () => {
   it('reports that a new node votes only once it is a voter', () => {
     const log = new CapturedLog();
     const report = createRaftReporter('n2', log, new Journal(() => 1));
-    const countAfter = (event: RaftEvent): number => {
+    const countAfter = (event: ReplicaEvent): number => {
       report(event);
       return log.lines.filter(({ message }) => message === 'this node votes from now on').length;
     };
@@ -109,6 +109,12 @@ describe('Raft events in the journal', () => {
       ['configuration', 'n1 is at host:9', undefined],
       ['configuration', 'n1 was removed', undefined],
     ]);
+  });
+
+  it('records nothing about a configuration that is overwritten before it commits', () => {
+    const appended = { type: 'configurationChanged', configuration: { servers: [n1] } } as const;
+    const truncated = { ...appended, configuration: { servers: [] }, index: 0 };
+    expect(toldOf([{ ...appended, index: 1 }, truncated])).toEqual([]);
   });
 
   it('raises an alarm when a peer loses acknowledged entries', () => {

@@ -8,8 +8,7 @@ import {
   serverOf,
 } from '../raft/membership/configuration.ts';
 import type { DirectoryRecord } from '../raft/messages.ts';
-import type { RaftEvent } from '../raft/output.ts';
-import type { ReplicaObserver } from '../replica/ports.ts';
+import type { ReplicaEvent, ReplicaObserver } from '../replica/ports.ts';
 import type { Logger } from '../runtime/logger.ts';
 import type { Journal } from './journal.ts';
 import type { ElectionCause, Metrics } from './metrics.ts';
@@ -36,7 +35,7 @@ export interface ReplicaObserverOptions {
   onReplaced(by: DirectoryRecord): void;
 }
 
-type EventOf<Type> = Extract<RaftEvent, { readonly type: Type }>;
+type EventOf<Type> = Extract<ReplicaEvent, { readonly type: Type }>;
 
 export type ForeignCluster = EventOf<'foreignCluster'>;
 
@@ -85,7 +84,7 @@ export function createReplicaObserver(options: ReplicaObserverOptions): ReplicaO
   };
 }
 
-function createElectionCounter(metrics: Metrics): (event: RaftEvent) => void {
+function createElectionCounter(metrics: Metrics): (event: ReplicaEvent) => void {
   let cause: ElectionCause = 'failover';
   return (event) => {
     if (event.type !== 'roleChanged') return;
@@ -99,7 +98,7 @@ export function createRaftReporter(
   nodeId: string,
   log: Logger,
   journal: Journal,
-): (event: RaftEvent) => void {
+): (event: ReplicaEvent) => void {
   let previous: EventOf<'roleChanged'> | undefined;
   let lastLeader: string | undefined;
   let configuration: Configuration | undefined;
@@ -136,9 +135,11 @@ export function createRaftReporter(
         return journal.record(
           leaderEvent(event, lastLeader === nodeId ? previous?.cause : undefined),
         );
-      case 'configurationChanged': {
-        const { index } = event;
-        log.info({ servers: event.configuration.servers, index }, 'configuration changed');
+      case 'configurationChanged':
+        return log.debug({ index: event.index }, 'configuration in effect, possibly uncommitted');
+      case 'configurationCommitted': {
+        const { configurationIndex: index } = event;
+        log.info({ servers: event.configuration.servers, index }, 'configuration committed');
         for (const one of diffConfigurations(configuration, event)) journal.record(one);
         configuration = event.configuration;
         if (awaitsPromotion)
@@ -193,7 +194,7 @@ function leaderEvent(
 /** Yields an event for each server that was added, removed or changed. */
 function* diffConfigurations(
   before: Configuration | undefined,
-  { configuration: after, index }: EventOf<'configurationChanged'>,
+  { configuration: after, configurationIndex: index }: EventOf<'configurationCommitted'>,
 ): Generator<ClusterEvent> {
   if (before === undefined) {
     const members = after.servers.map((one) => `${one.id} (${roleOf(one)})`).join(', ');

@@ -3,6 +3,7 @@ import type { RevisionChange } from '../kv/history/history.ts';
 import type { Store } from '../kv/store.ts';
 import type { SnapshotMeta } from '../raft/entry.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
+import type { IndexedConfiguration } from '../raft/membership/membership.ts';
 import type { RaftMessage } from '../raft/messages.ts';
 import type { RaftEvent } from '../raft/output.ts';
 import type { Write } from '../raft/persistence.ts';
@@ -60,8 +61,12 @@ export interface ReplicaDisk {
  */
 export type Reserve = (needed: Footprint, proceed: Done<void>) => void;
 
+/** Unlike `configurationChanged`, `configurationCommitted` is never undone. */
+export type ReplicaEvent =
+  RaftEvent | ({ readonly type: 'configurationCommitted' } & IndexedConfiguration);
+
 export interface ReplicaObserver {
-  raftEvent(event: RaftEvent): void;
+  raftEvent(event: ReplicaEvent): void;
   writeDurable(durationMs: number, entries: number): void;
   snapshotSaved(meta: SnapshotMeta, durationMs: number): void;
   /** Called when the current store is discarded to free memory for loading a snapshot. */

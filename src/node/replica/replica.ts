@@ -3,8 +3,13 @@ import { dropStaged } from '../kv/staged-restore.ts';
 import { Store } from '../kv/store.ts';
 import type { StoreSummary } from '../kv/store-summary.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
-import { type Configuration, type ServerId, serverOf } from '../raft/membership/configuration.ts';
-import type { ConfigurationChange } from '../raft/membership/membership.ts';
+import {
+  type Configuration,
+  decodeConfiguration,
+  type ServerId,
+  serverOf,
+} from '../raft/membership/configuration.ts';
+import type { ConfigurationChange, IndexedConfiguration } from '../raft/membership/membership.ts';
 import type { ProbeResult } from '../raft/membership/relocation.ts';
 import type { InstallSnapshot, RaftMessage } from '../raft/messages.ts';
 import type { Leader, Output, Proposed, RaftRejection, TransferResult } from '../raft/output.ts';
@@ -69,6 +74,8 @@ export class Replica {
   #inbox: RaftMessage[] = [];
   /** The term of the last applied entry. */
   #appliedTerm = 0;
+  /** The last applied configuration, until it is reported. */
+  #unreported: IndexedConfiguration | undefined;
   #isWriting = false;
   #isIterationScheduled = false;
   #stopped = false;
@@ -474,6 +481,14 @@ export class Replica {
       if (this.#applier.isDue) this.#wake();
     }
     for (const outcome of output.reads) this.#reads.settle(outcome, this.#applier.readableIndex);
+    this.#reportConfiguration();
+  }
+
+  /** Waits until the node has caught up once, so that the changes that it replays at startup are not reported as new. */
+  #reportConfiguration(): void {
+    if (this.#unreported === undefined || this.freshness.lagMs === undefined) return;
+    this.#ports.observer.raftEvent({ type: 'configurationCommitted', ...this.#unreported });
+    this.#unreported = undefined;
   }
 
   #write(): void {
@@ -501,6 +516,10 @@ export class Replica {
     this.#batcher.onApplied(entry);
     this.#proposals.onApplied(entry.index, entry.term, outcomes);
     if (entry.type === entryTypes.noop) this.#dropOrphanedStagedKeys();
+    if (entry.type === entryTypes.configuration) {
+      const configuration = decodeConfiguration(entry.data);
+      this.#unreported = { configuration, configurationIndex: entry.index };
+    }
     this.#leaderClock.onApplied(entry, timeMs);
     this.#snapshots.onApplied(entry);
     if (this.store.purgedIndex === entry.index) this.#raft.eraseLog();
@@ -508,6 +527,8 @@ export class Replica {
   }
 
   #onRestored(meta: SnapshotMeta): void {
+    const { configuration, configurationIndex } = meta;
+    this.#unreported = { configuration, configurationIndex };
     this.#snapshots.onRestored(meta);
     this.#proposals.onRestored(meta.index);
     this.#raft.applied(meta.index);

@@ -8,7 +8,7 @@ import type { RaftMessage } from '../../../src/node/raft/messages.ts';
 import type { Write } from '../../../src/node/raft/persistence.ts';
 import { Raft } from '../../../src/node/raft/raft.ts';
 import { defaultRaftSettings, type RaftSettings } from '../../../src/node/raft/settings.ts';
-import type { Done, ReplicaPorts } from '../../../src/node/replica/ports.ts';
+import type { Done, ReplicaEvent, ReplicaPorts } from '../../../src/node/replica/ports.ts';
 import { Replica } from '../../../src/node/replica/replica.ts';
 import type { SnapshotLimits } from '../../../src/node/replica/snapshots.ts';
 import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
@@ -24,6 +24,7 @@ export class ReplicaHarness {
   readonly snapshots = new Map<number, readonly Uint8Array[]>();
   readonly sent: RaftMessage[] = [];
   readonly failures: unknown[] = [];
+  readonly events: ReplicaEvent[] = [];
   readonly restored: number[] = [];
   keptSnapshot = 0;
   readonly changes: RevisionChange[] = [];
@@ -163,7 +164,7 @@ export class ReplicaHarness {
       readsBatches: () => this.peersReadBatches,
       fail: (error) => this.failures.push(error),
       observer: {
-        raftEvent: () => undefined,
+        raftEvent: (event) => this.events.push(event),
         writeDurable: () => undefined,
         snapshotSaved: () => undefined,
         snapshotRestored: ({ index }) => this.restored.push(index),

@@ -4,6 +4,7 @@ import {
   decodeClusterIdentity,
 } from '../../../shared/cluster/cluster-identity.ts';
 import { entryTypes } from '../entry.ts';
+import type { RaftMessage } from '../messages.ts';
 import type { DurableState } from '../persistence.ts';
 import { Raft } from '../raft.ts';
 import { defaultRaftSettings as settings } from '../settings.ts';
@@ -43,6 +44,42 @@ describe('a node with hold-version', () => {
       ?.entries.filter(({ type }) => type === entryTypes.cluster)
       .map(({ data }) => decodeClusterIdentity(data));
     expect(identities).toEqual([{ id: node.clusterId, version: clusterVersions.current }]);
+  });
+});
+
+describe('a message with another cluster ID', () => {
+  const servers = [self, { id: 'b', address: 'b:1', suffrage: 'voter' } as const];
+  const entries = [bootstrapEntry({ servers }, 1)];
+  const durable = { hardState: { term: 5, ...noVote, cluster }, snapshot: undefined, entries };
+  const addresses = { fromAddress: 'b:1', to: 'a', toAddress: 'a:1' };
+  const envelope = { ...addresses, rpcId: 7, from: 'b', term: 4, clusterId: 'f'.repeat(16) };
+  const preVote = { ...envelope, type: 'preVote', lastLogIndex: 2, lastLogTerm: 2 } as const;
+  const empty = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 };
+  const heartbeat = { ...envelope, ...empty, type: 'appendEntries', heartbeat: true } as const;
+  const toDirectory = { id: 'a', directoryId: 'd', address: 'a:1', commitIndex: 9 };
+
+  function isReported(message: RaftMessage): boolean {
+    const node = heldNode(durable);
+    node.step(message, 0);
+    return node.takeOutput().events.some(({ type }) => type === 'foreignCluster');
+  }
+
+  it.each<[string, RaftMessage]>([
+    ["a late founder's pre-vote", preVote],
+    ['its vote request', { ...preVote, type: 'requestVote', leadershipTransfer: false }],
+    ['a deposed leader', heartbeat],
+  ])('is not reported if the ID may be uncommitted: %s', (_, message) => {
+    expect(isReported(message)).toBe(false);
+  });
+
+  it.each<[string, RaftMessage]>([
+    ["a member's response", { ...envelope, type: 'preVoteResponse', granted: false }],
+    ['a candidate with a committed configuration', { ...preVote, toDirectory }],
+    ['a candidate that was never a member', { ...preVote, from: 'x' }],
+    ['a leader that is not a member', { ...heartbeat, from: 'x' }],
+    ['a leader of the current term', { ...heartbeat, term: 5 }],
+  ])('is reported for %s', (_, message) => {
+    expect(isReported(message)).toBe(true);
   });
 });
 

@@ -15,7 +15,7 @@ import {
 } from '../messages.ts';
 import type { Progress } from '../progress.ts';
 import { knownCluster, type Leadership, type RaftState } from '../state.ts';
-import type { ServerId } from './configuration.ts';
+import { type ServerId, serverOf } from './configuration.ts';
 
 const limits = {
   /**
@@ -50,6 +50,7 @@ export function reportForeign(state: RaftState, message: RaftMessage): void {
   // Do not report a non-leader that has no cluster ID. It may be one of our own members that was offline when the ID
   // was assigned.
   if (clusterId === undefined && !isFromLeader(message)) return;
+  if (mayHaveUncommittedId(state, message)) return;
   if (cluster === undefined || state.reportedClusters.has(reportKey)) return;
   if (state.reportedClusters.size >= limits.reportedMax) state.reportedClusters.clear();
   state.reportedClusters.add(reportKey);
@@ -60,6 +61,20 @@ export function reportForeign(state: RaftState, message: RaftMessage): void {
     ownClusterId: cluster.id,
     isClaimed,
   });
+}
+
+/**
+ * Whether the sender may be one of this cluster's own nodes, with an ID that lost to the committed one. Every founder
+ * proposes an ID, and sends it in requests as a candidate or leader. A member that does belong to another cluster is
+ * reported when it responds, because responses carry only committed IDs.
+ */
+function mayHaveUncommittedId(state: RaftState, message: RaftMessage): boolean {
+  // A data directory is recorded only after the ID is committed.
+  if (!isRequest(message) || message.toDirectory !== undefined) return false;
+  const isMember = serverOf(state.membership.configuration, message.from) !== undefined;
+  // A leader elected after the commit has the committed ID (Raft paper §5.4).
+  if (isFromLeader(message)) return isMember && message.term < state.persistence.term;
+  return isMember || state.removedMembers.has(message.from);
 }
 
 /** Persists the cluster identity when a committed entry changes it. */
