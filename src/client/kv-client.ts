@@ -52,7 +52,7 @@ import type {
   WatchMessage,
   WatchOptions,
 } from './kv-api.ts';
-import { type Confirmation, confirm, keepLeaseAlive } from './locks/lease-keeper.ts';
+import { type Confirmation, confirm, keepLeaseAlive, untilRollback } from './locks/lease-keeper.ts';
 import { callKinds } from './routing/call-kinds.ts';
 import type { ClientState } from './routing/client-state.ts';
 import type { PinSource } from './routing/cluster-succession.ts';
@@ -109,6 +109,14 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   /** The ID of the cluster that this client is pinned to. Undefined until it is known. */
   get clusterId(): string | undefined {
     return this.#calls.clusterId;
+  }
+
+  /**
+   * Aborts when this client next finds that the cluster was rolled back, which ends its locks, leases and watches. The
+   * property then holds a new signal.
+   */
+  get rolledBack(): AbortSignal {
+    return this.#calls.rollbacks.seen.rolledBack;
   }
 
   /** The connection state, based on this client's recent calls and its watches. */
@@ -217,10 +225,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   grantLease(ttlMs: number, options: RequestOptions = {}): Promise<GrantedLease> {
     return clientCall({ method: 'grantLease' }, options, async (call) => {
       checkRequired('ttlMs', ttlMs, isMilliseconds);
-      const grant = await confirm(() =>
-        this.#writes.unary(keysService.grantLease, { ttlMs }, call),
-      );
+      const { rolledBack } = this;
+      const send = () => this.#writes.unary(keysService.grantLease, { ttlMs }, call);
+      const grant = await confirm(send, rolledBack);
       const granted = grant.response;
+      this.#calls.rollbacks.setLease(granted.leaseId, rolledBack);
       const [oldest = 0] = this.#grants.set(granted.leaseId, grant).keys();
       if (this.#grants.size > grantsMax) this.#grants.delete(oldest);
       return { id: granted.leaseId, ttlMs: granted.ttlMs, revision: granted.revision };
@@ -228,14 +237,16 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   }
 
   /**
-   * Renews a lease once. Rejects with NOT_FOUND if it has expired or was revoked.
+   * Renews a lease once. Rejects with NOT_FOUND if it has expired, was revoked or was lost in a rollback.
    * @returns the TTL in milliseconds.
    */
   keepLease(leaseId: number, options: CallOptions = {}): Promise<number> {
     return clientCall({ method: 'keepLease' }, options, async (call) => {
       checkRequired('leaseId', leaseId, isWholeNumber);
-      const kind = callKinds.leaderQuery;
-      return (await this.#calls.unary(keysService.keepLease, { leaseId }, kind, call)).ttlMs;
+      const { ttlMs } = await untilRollback(this.#calls.rollbacks.signalOf(leaseId), call, (part) =>
+        this.#calls.unary(keysService.keepLease, { leaseId }, callKinds.leaderQuery, part),
+      );
+      return ttlMs;
     });
   }
 
@@ -249,14 +260,17 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   ): Promise<void> {
     const grant = this.#grants.get(leaseId);
     this.#grants.delete(leaseId);
-    return keepLeaseAlive((options) => this.keepLease(leaseId, options), signal, grant);
+    const keep = (options: CallOptions) => this.keepLease(leaseId, options);
+    return keepLeaseAlive(keep, signal, grant, this.#calls.rollbacks.signalOf(leaseId));
   }
 
   /** Revokes a lease and deletes its keys. Rejects with NOT_FOUND if the lease no longer exists. */
   revokeLease(leaseId: number, options: RequestOptions = {}): Promise<DeleteRangeResult> {
     return clientCall({ method: 'revokeLease' }, options, async (call) => {
       checkRequired('leaseId', leaseId, isWholeNumber);
-      const response = await this.#writes.unary(keysService.revokeLease, { leaseId }, call);
+      const response = await untilRollback(this.#calls.rollbacks.signalOf(leaseId), call, (part) =>
+        this.#writes.unary(keysService.revokeLease, { leaseId }, part),
+      );
       return toDeleteRangeResult(response);
     });
   }

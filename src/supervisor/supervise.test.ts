@@ -1,5 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { startNodeToRollBack } from '../../test/support/client/rolled-back-node.ts';
 import type { KvClient } from '../client/kv-client.ts';
 import { type EmbeddedNode, startNode } from '../node/embed.ts';
 import type { Risk } from '../shared/safety-checks.ts';
@@ -19,7 +20,11 @@ afterAll(async () => {
   await node.stop();
 });
 
-function start(given: Partial<SupervisorOptions>, signal = new AbortController().signal) {
+function start(
+  given: Partial<SupervisorOptions>,
+  signal = new AbortController().signal,
+  own = client,
+) {
   const notes: string[] = [];
   const printed: string[] = [];
   const reporter = {
@@ -31,7 +36,7 @@ function start(given: Partial<SupervisorOptions>, signal = new AbortController()
   };
   const times = { settleMs: 1, graceMs: 5000, ttlMs: 30_000, timeoutMs: 20_000 };
   const options = { words: [], prefixes: [], templates: [], ...times, ...given };
-  return { outcome: supervise({ client, options, signal, reporter }), notes, printed };
+  return { outcome: supervise({ client: own, options, signal, reporter }), notes, printed };
 }
 
 it('restarts a program with each valid change, and returns its exit code', async () => {
@@ -65,6 +70,28 @@ it('without a program, ends after one delivery or on abort', async () => {
   await expect.poll(() => watching.printed).toEqual(['port 80']);
   stopping.abort();
   expect(await watching.outcome).toBe('interrupted');
+});
+
+it('delivers the keys of a cluster that was rolled back, and follows it from there', async () => {
+  const old = await startNodeToRollBack();
+  old.advance();
+  old.server.store.put('web/port', '80');
+  const options: Partial<SupervisorOptions> = {
+    prefixes: ['web/'],
+    templates: [{ render: async ([entry]) => `${entry?.value}`, target: undefined }],
+  };
+  const stopping = new AbortController();
+  const { outcome, printed, notes } = start(options, stopping.signal, old.client());
+  await expect.poll(() => old.server.calls).toContain('watch');
+  await old.rollBack((store) => store.put('web/port', '79'));
+  await expect.poll(() => printed).toEqual(['80', '79']);
+  old.server.store.put('web/port', '81');
+  await expect.poll(() => printed).toEqual(['80', '79', '81']);
+  expect(notes).toContain(
+    'the cluster was rolled back from revision 21 to 1; reading the keys again',
+  );
+  stopping.abort();
+  await outcome;
 });
 
 it('throws a failure before the program starts', async () => {

@@ -9,6 +9,7 @@ it.each([
   'node/server/http2/**/*',
   'node/membership/planner',
   'client/locks/lease-state',
+  'client/connection/rollback-detector',
 ])('src/%s uses no async code or Math.random', (core) => {
   const sources = globSync(`src/${core}.ts`).filter(
     (file) => !/(\.test|http2-socket)\.ts$/.test(file),

@@ -3230,6 +3230,9 @@ export namespace mokv {
 
             /** KeepLeaseResponse ttlMs */
             ttlMs?: (number|null);
+
+            /** KeepLeaseResponse revision */
+            revision?: (number|null);
         }
 
         /** Represents a KeepLeaseResponse. */
@@ -3243,6 +3246,9 @@ export namespace mokv {
 
             /** KeepLeaseResponse ttlMs. */
             ttlMs: number;
+
+            /** KeepLeaseResponse revision. */
+            revision?: (number|null);
 
             /**
              * Creates a new KeepLeaseResponse instance using the specified properties.

@@ -8988,6 +8988,7 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface IKeepLeaseResponse
              * @property {number|null} [ttlMs] KeepLeaseResponse ttlMs
+             * @property {number|null} [revision] KeepLeaseResponse revision
              */
 
             /**
@@ -9011,6 +9012,23 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             KeepLeaseResponse.prototype.ttlMs = 0;
+
+            /**
+             * KeepLeaseResponse revision.
+             * @member {number|null|undefined} revision
+             * @memberof mokv.v1.KeepLeaseResponse
+             * @instance
+             */
+            KeepLeaseResponse.prototype.revision = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(KeepLeaseResponse.prototype, "_revision", {
+                get: $util.oneOfGetter($oneOfFields = ["revision"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             /**
              * Creates a new KeepLeaseResponse instance using the specified properties.
@@ -9042,6 +9060,8 @@ export const mokv = $root.mokv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs"))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.ttlMs);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.revision);
                 return writer;
             };
 
@@ -9086,6 +9106,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.ttlMs = reader.uint64();
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.revision = reader.uint64();
                             continue;
                         }
                     }

@@ -3,6 +3,7 @@ import { clusterHeader, clusterReasons } from '../../api/cluster-header.ts';
 import { clusterService, kvService } from '../../api/services.ts';
 import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import type { MokvError } from '../../shared/errors.ts';
+import { RollbackDetector } from './rollback-detector.ts';
 
 /**
  * Pins a client to the first cluster that responds. All later calls carry that cluster's ID, and servers in other
@@ -13,6 +14,7 @@ export class ClusterPin {
   id: string | undefined;
   /** Whether the client has used the pinned cluster. From then on, it never follows a recovery to a new ID. */
   isConfirmed = false;
+  readonly rollbacks = new RollbackDetector();
 
   constructor(id?: string) {
     this.id = id;

@@ -15,6 +15,7 @@ import { ConnectError, diagnoseConnection, unresolvedError } from './connection-
 import type { ClientSecurity } from './credentials.ts';
 import type { Http2Session } from './http2-session.ts';
 import { type CallListener, MessageQueue, OpenCall } from './open-call.ts';
+import { reportRevisions } from './response-revisions.ts';
 import { Subchannel } from './subchannel.ts';
 
 const limits = {
@@ -140,7 +141,7 @@ export class Connection {
   ): Promise<Response> {
     return new Promise((resolve, reject) => {
       const listener = this.#unaryListener(resolve, reject);
-      this.#open(method, callLimits, listener).sendOnly(request);
+      this.#open(method, callLimits, listener, request).sendOnly(request);
     });
   }
 
@@ -151,7 +152,7 @@ export class Connection {
     callLimits: CallLimits,
   ): AsyncGenerator<Response, void, void> {
     const unread = new MessageQueue<Response>();
-    const call = this.#open(method, callLimits, unread);
+    const call = this.#open(method, callLimits, unread, request);
     try {
       call.sendOnly(request);
       yield* unread.of(call);
@@ -230,6 +231,7 @@ export class Connection {
     method: Method<RequestShape, Request, ResponseShape, Response>,
     callLimits: CallLimits,
     listener: CallListener<Response>,
+    request?: RequestShape,
   ): OpenCall<RequestShape, Response> {
     const clusterId = this.#pin.id;
     const isLongLived = method.responseStream && !method.requestStream;
@@ -246,16 +248,24 @@ export class Connection {
       ? this.#subchannel.openLongLived(headers, kind)
       : this.#subchannel.open(headers);
     if (stream === undefined) throw new MokvError('UNAVAILABLE', 'the connection was lost');
+    const { rollbacks } = this.#pin;
+    const sent = rollbacks.seen;
+    const observe = (revision: number, isLinearizable: boolean): void => {
+      // Without an ID, the revisions may be another cluster's, or differ between nodes because of Go mökv's snapshots.
+      if (this.#pin.id !== undefined) rollbacks.observe(sent, revision, isLinearizable);
+    };
     const call = new OpenCall<RequestShape, Response>(stream, method, callLimits, {
       message: (response) => {
         this.#isMokv ||= isMokvResponse(method.path, response);
         // A pipeline response may hold only rejections, so the client's `ready` state confirms the pin instead.
         if (!method.requestStream) this.#pin.confirm(method.path, response);
+        reportRevisions(method.path, request, response, observe);
         listener.message(response);
       },
       ended: (failure) => {
         this.#isMokv ||= failure !== undefined && isFromMokvServer(failure);
         this.#calls.delete(call);
+        if (failure !== undefined) reportRevisions(method.path, request, failure, observe);
         listener.ended(failure);
       },
     });

@@ -1,10 +1,11 @@
-import { MokvError } from '../../shared/errors.ts';
+import { hasCode } from '../../shared/failures.ts';
+import { isRollback } from '../connection/rollback-detector.ts';
 import type { ContactListeners, KeyCalls, KeyRange, WatchMessage } from '../kv-api.ts';
 import { ContactNotifier } from './watch-reconnect.ts';
 
 /**
- * Yields the items in a range, followed by their changes. If missed changes have been compacted on all servers, starts
- * over with a new `created` message and a full listing.
+ * Yields the items in a range, followed by their changes. If missed changes have been compacted on all servers, or the
+ * cluster was rolled back, starts over with a new `created` message and a full listing.
  */
 export async function* followRange(
   client: KeyCalls,
@@ -38,7 +39,11 @@ export async function* followRange(
       }
       return;
     } catch (error) {
-      if (!(error instanceof MokvError && error.code === 'COMPACTED' && hasMessages)) throw error;
+      if (!needsReload(error, hasMessages)) throw error;
     }
   }
+}
+
+function needsReload(error: unknown, hasMessages: boolean): boolean {
+  return isRollback(error) || (hasMessages && hasCode(error, 'COMPACTED'));
 }

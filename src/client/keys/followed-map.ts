@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { isDeepStrictEqual } from 'node:util';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import type { ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
@@ -206,9 +207,11 @@ export class FollowedMap<Value>
         ? () => this.emit('change', name, undefined, old)
         : undefined;
     }
-    if (this.#revisions.get(name) === item.modRevision) return undefined;
     try {
       const value = this.#codec.decode(item.value, key);
+      // A reload repeats the unchanged keys, but after a rollback the same revision may hold another value.
+      if (this.#revisions.get(name) === item.modRevision && isDeepStrictEqual(value, old))
+        return undefined;
       this.#values.set(name, value);
       this.#revisions.set(name, item.modRevision);
       return () => this.emit('change', name, value, old);

@@ -108,6 +108,7 @@ export class KeyClient {
   /** Sets a key. Resolves once a majority of voters has persisted the write. */
   set(key: string, value: Bytes, options: SetOptions<Bytes> = {}): Promise<SetResult> {
     return keyCall('set', key, options, async (call) => {
+      if (call.leaseId) this.#calls.rollbacks.signalOf(call.leaseId).throwIfAborted();
       const operation = withNote({ set: setRequest(key, value, call) }, call);
       return toSetResult((await this.#run({ key, operation, options: call })).set ?? {});
     });

@@ -1,12 +1,13 @@
 import { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
+import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import type { Item, KeyRange, WatchEvent, WatchMessage, WatchOptions } from '../kv-api.ts';
 import { canResume } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { toItem, toWatchEvent, watchRequest } from './kv-messages.ts';
-import { readAll } from './read-range.ts';
+import { readAll, readRange } from './read-range.ts';
 import { ReconnectScheduler, WatchReconnector } from './watch-reconnect.ts';
 
 const limits = {
@@ -24,6 +25,7 @@ type OwnOptions = WatchOptions & { readonly signal: AbortSignal };
 export class Watches {
   readonly #calls: RoutedCalls;
   readonly #scheduler = new ReconnectScheduler();
+  #rollbackCheck: Promise<unknown> | undefined;
 
   constructor(calls: RoutedCalls) {
     this.#calls = calls;
@@ -32,14 +34,19 @@ export class Watches {
   /**
    * Yields every change in a range, with no gaps or duplicates. If the server fails or falls behind, resumes on another
    * server after the last delivered revision. An interrupted initial listing resumes at its original revision.
+   * Throws COMPACTED if the cluster was rolled back.
    */
-  async *watch(range: KeyRange, options: OwnOptions): Watch {
+  async *watch(range: KeyRange, given: OwnOptions): Watch {
+    const { rolledBack } = this.#calls.rollbacks.seen;
+    using either = new LinkedAbortController(given.signal, rolledBack);
+    const options = { ...given, signal: either.signal };
     const position = new WatchPosition(options);
     using reconnector = new WatchReconnector(this.#scheduler, this.#calls.state, options);
     for (;;) {
       try {
         yield* this.#watchOnce(range, options, { position, reconnector });
       } catch (error) {
+        if (rolledBack.aborted && !given.signal.aborted) throw lostHistoryError(rolledBack.reason);
         if (!(error instanceof MokvError && canRetryWatch(error, position))) throw error;
         position.interrupted();
         await reconnector.failed(error);
@@ -71,11 +78,33 @@ export class Watches {
     let hasMessages = false;
     for await (const message of messages) {
       hasMessages = true;
-      if (message.kind === Kind.CREATED && !message.behind) reconnector.onConnected();
+      if (message.kind === Kind.CREATED && !message.behind) {
+        if (reconnector.hasFailed) this.#checkForRollback(range);
+        reconnector.onConnected();
+      }
       yield* position.handleMessage(message);
     }
     throw new MokvError(hasMessages ? 'UNAVAILABLE' : 'INTERNAL', 'the server closed the watch');
   }
+
+  /**
+   * A server that was rolled back accepts a resumed watch, and skips all changes up to its revision. A linearizable read
+   * reveals that, so the watches that reconnect together share one.
+   */
+  #checkForRollback(range: KeyRange): void {
+    this.#rollbackCheck ??= readRange(this.#calls, range, { limit: 1, keysOnly: true })
+      .catch(ignoreMokvError)
+      .finally(() => {
+        this.#rollbackCheck = undefined;
+      });
+  }
+}
+
+function lostHistoryError({ message, metadata }: MokvError): MokvError {
+  return new MokvError('COMPACTED', message, {
+    hint: 'changes that the watch reported may be gone; read the current state, and watch again from there',
+    metadata,
+  });
 }
 
 /**

@@ -35,6 +35,10 @@ export class WatchReconnector implements Disposable {
     this.#interruption = onAbort(this.#signal, () => this.#stop());
   }
 
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
+  }
+
   /** Records a failure, and resolves when the watch should retry. */
   async failed(failure: MokvError): Promise<void> {
     if (this.#signal.aborted) return;

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { checkKey, validateOptions } from '../check-arguments.ts';
 import { followRange } from '../keys/follow-range.ts';
 import { stoppable } from '../keys/stoppable.ts';
@@ -34,10 +35,13 @@ export async function campaign(
   options: PlaceOptions = {},
 ): Promise<Leadership> {
   const own = await LockKey.acquire(client, { name, value }, options);
+  const { rolledBack } = client;
   return {
     fencingToken: own.revision,
     lost: own.lost,
     proclaim: async (next) => {
+      // After a rollback, another candidate may have the same key and lease ID.
+      rolledBack.throwIfAborted();
       const { leaseId } = own;
       await client.set(own.key, next, { leaseId, condition: { type: 'exists' } });
     },
@@ -74,7 +78,11 @@ async function* watchLeaders(
     if (message.type === 'created') isComplete = false;
     isComplete ||= message.type === 'initialEnd';
     const leader = findOldest(candidates.values());
-    const isKnown = hasYielded && leader?.modRevision === lastYielded?.modRevision;
+    // After a rollback, the same revision may hold another value.
+    const isKnown =
+      hasYielded &&
+      leader?.modRevision === lastYielded?.modRevision &&
+      isDeepStrictEqual(leader?.value, lastYielded?.value);
     if (!isComplete || isKnown) continue;
     hasYielded = true;
     lastYielded = leader;

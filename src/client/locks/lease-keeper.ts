@@ -1,8 +1,9 @@
-import { race } from '../../shared/async/abort.ts';
+import { LinkedAbortController, onAbort, race } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { type Instant, SteadyClock } from '../../shared/time/steady-clock.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
+import { isRollback } from '../connection/rollback-detector.ts';
 import type { CallOptions } from '../kv-api.ts';
 import { canResume } from '../routing/call-errors.ts';
 import { LeaseState, type Role } from './lease-state.ts';
@@ -15,36 +16,54 @@ export interface Confirmation {
   readonly ttlMs: number;
   readonly sent: Instant;
   readonly clock: SteadyClock;
+  /** Aborts if the cluster is found to have been rolled back since. */
+  readonly rolledBack: AbortSignal | undefined;
 }
 
 /** Sends a grant or renewal, and notes when. */
 export async function confirm<Response extends { readonly ttlMs: number }>(
   request: () => Promise<Response>,
+  rolledBack?: AbortSignal,
 ): Promise<Confirmation & { readonly response: Response }> {
   const clock = new SteadyClock();
   const sent = clock.now();
   const response = await request();
-  return { ttlMs: response.ttlMs, sent, clock, response };
+  return { ttlMs: response.ttlMs, sent, clock, rolledBack, response };
+}
+
+/** Sends a renewal or revocation, and cancels it and its retries once the lease is lost in a rollback. */
+export async function untilRollback<Options extends CallOptions, Result>(
+  rolledBack: AbortSignal,
+  options: Options,
+  send: (options: Options) => Promise<Result>,
+): Promise<Result> {
+  rolledBack.throwIfAborted();
+  using either = new LinkedAbortController(options.signal, rolledBack);
+  return await send({ ...options, signal: either.signal }).finally(() =>
+    rolledBack.throwIfAborted(),
+  );
 }
 
 /** Renews a lease until it is disposed or lost. `LeaseState` makes the decisions. */
 export class LeaseKeeper implements Disposable {
-  /** Whether the lease was found to be gone after contact was lost, so that it may simply have expired. */
+  /** Whether the lease was found to be gone after contact was lost or in a rollback, so that nobody meant to end it. */
   isGoneAfterOutage = false;
   readonly #keep: KeepLease;
   readonly #clock: SteadyClock;
   readonly #state: LeaseState;
   readonly #loss = new AbortController();
   readonly #stopping = new AbortController();
+  readonly #rollback: Disposable;
   #timer: NodeJS.Timeout | undefined;
   /** The first failure since the last renewal. Later ones had less time to find the cause. */
   #failure: MokvError | undefined;
   #renewal = Promise.withResolvers<void>();
 
-  constructor(keep: KeepLease, { ttlMs, sent, clock }: Confirmation, role: Role) {
+  constructor(keep: KeepLease, { ttlMs, sent, clock, rolledBack }: Confirmation, role: Role) {
     this.#keep = keep;
     this.#clock = clock;
     this.#state = new LeaseState(ttlMs, sent, role);
+    this.#rollback = onAbort(rolledBack, () => this.#lose(rolledBack?.reason));
     this.#advance();
   }
 
@@ -86,6 +105,7 @@ export class LeaseKeeper implements Disposable {
 
   [Symbol.dispose](): void {
     clearTimeout(this.#timer);
+    this.#rollback[Symbol.dispose]();
     this.#stopping.abort();
   }
 
@@ -123,6 +143,7 @@ export class LeaseKeeper implements Disposable {
   }
 
   #lose(reason: unknown): void {
+    this.isGoneAfterOutage ||= isRollback(reason);
     this[Symbol.dispose]();
     this.#loss.abort(reason);
   }
@@ -137,12 +158,15 @@ export async function keepLeaseAlive(
   keep: KeepLease,
   signal: AbortSignal,
   grant?: Confirmation,
+  rolledBack?: AbortSignal,
 ): Promise<void> {
   try {
     signal.throwIfAborted();
     // An older grant says little, because the lease may have been renewed by other means since.
     const isRecent = grant && grant.clock.now().steadyMs - grant.sent.steadyMs < grant.ttlMs / 2;
-    const first = isRecent ? grant : await confirm(async () => ({ ttlMs: await keep({ signal }) }));
+    const first = isRecent
+      ? grant
+      : await confirm(async () => ({ ttlMs: await keep({ signal }) }), rolledBack);
     using keeper = new LeaseKeeper(keep, first, 'holder');
     if (isRecent) keeper.renewNow();
     await race(keeper.lost, signal);

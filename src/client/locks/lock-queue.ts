@@ -82,7 +82,10 @@ export class Waiter {
   async #grant(): Promise<Place> {
     const client = this.#client;
     const { ttlMs, perfDeadline, signal } = this.#options;
-    const lease = await confirm(() => client.grantLease(ttlMs, { perfDeadline, signal }));
+    const lease = await confirm(
+      () => client.grantLease(ttlMs, { perfDeadline, signal }),
+      client.rolledBack,
+    );
     const { id } = lease.response;
     this.#keeper = new LeaseKeeper((call) => client.keepLease(id, call), lease, 'waiter');
     return { key: `${this.#contender.name}/${id}`, leaseId: id, keeper: this.#keeper };

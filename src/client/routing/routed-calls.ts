@@ -18,6 +18,7 @@ import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection, Wait } from '../connection/connection.ts';
 import { ConnectionPool, nameOf } from '../connection/connection-pool.ts';
 import type { ClientSecurity } from '../connection/credentials.ts';
+import type { RollbackDetector } from '../connection/rollback-detector.ts';
 import type { CallOptions } from '../kv-api.ts';
 import {
   canResume,
@@ -202,6 +203,10 @@ export class RoutedCalls {
 
   get clusterId(): string | undefined {
     return this.#connections.pin.id;
+  }
+
+  get rollbacks(): RollbackDetector {
+    return this.#connections.pin.rollbacks;
   }
 
   get isTraced(): boolean {

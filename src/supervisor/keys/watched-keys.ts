@@ -5,7 +5,7 @@ import { peek } from '../../client/keys/read-keys.ts';
 import type { WatchMessage } from '../../client/kv-api.ts';
 import { onAbort } from '../../shared/async/abort.ts';
 import { within } from '../../shared/async/within.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { MokvError, messageOf } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { StatusReporter } from '../status-reporter.ts';
@@ -43,9 +43,11 @@ export class WatchedKeys {
   #changedRevision = -1;
   #changedAt = 0;
   #wake: (() => void) | undefined;
+  #rolledBack: AbortSignal;
 
   constructor(context: SupervisorContext) {
     this.#context = context;
+    this.#rolledBack = context.client.rolledBack;
   }
 
   /**
@@ -54,6 +56,7 @@ export class WatchedKeys {
    */
   async read(signal: AbortSignal, { past, mayBeDenied }: ReadMode = {}): Promise<Keys> {
     const { prefixes } = this.#context.options;
+    const { rolledBack } = this.#context.client;
     this.#readRevision = Math.max(this.#readRevision, this.#changedRevision);
     const tolerated = mayBeDenied ? (['PERMISSION_DENIED'] as const) : [];
     const revision = await this.#currentRevision(signal);
@@ -65,7 +68,7 @@ export class WatchedKeys {
         read instanceof MokvError ? { prefix, entries: [], digest: '', access: 'none' } : read,
       );
     }
-    this.#readRevision = revision;
+    if (!rolledBack.aborted) this.#readRevision = revision;
     return mergeSections(past?.revision ?? revision, sections);
   }
 
@@ -145,6 +148,13 @@ export class WatchedKeys {
   }
 
   #handleMessage({ type, revision }: WatchMessage): void {
+    if (this.#rolledBack.aborted) {
+      const { client, reporter } = this.#context;
+      reporter.note(`${messageOf(this.#rolledBack.reason)}; reading the keys again`);
+      this.#rolledBack = client.rolledBack;
+      this.#readRevision = -1;
+      this.#changedRevision = -1;
+    }
     if ((type !== 'changes' && type !== 'initialEnd') || revision <= this.#readRevision) return;
     this.#changedRevision = Math.max(this.#changedRevision, revision);
     this.#changedAt = performance.now();

@@ -162,6 +162,8 @@ export class Registration {
     const lease = this.#lease;
     if (lease === undefined) return;
     this.#lease = undefined;
+    // A lost lease is gone or about to expire, and after a rollback its ID may be in use again.
+    if (lease.keepAlive.signal.aborted) return;
     lease.keepAlive.abort();
     // If the revoke fails, the lease will still expire after its TTL.
     await orFailure(this.#context.client.revokeLease(lease.id, { timeoutMs: limits.revokeMs }));

@@ -87,6 +87,7 @@ export class ChangeWatch {
    * retry adds a larger margin, because a busy cluster may compact further before the watch restarts.
    */
   #skipCompacted({ metadata }: MokvError): number {
+    if (metadata.reason === 'rolled-back') this.#rows = [];
     const present = Number(metadata.revision ?? 0);
     const compacted = Number(metadata.compacted_revision ?? present);
     const margin = 1000 * (this.#failures - 1);

@@ -1,3 +1,4 @@
+import { isRollback } from '../../client/connection/rollback-detector.ts';
 import type { Consistency, Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { createPreview } from '../../terminal/value-preview.ts';
@@ -81,6 +82,7 @@ export class KeyWatch {
     } catch (error) {
       if (signal.aborted) return 0;
       this.#failures += 1;
+      if (isRollback(error)) this.#history = [];
       // The watch's revision has been compacted. Retry with a new watch from the current revision.
       if (hasCode(error, 'COMPACTED')) return this.#context.intervalMs();
       return afterFailure(this.#context, 'keyDetail', { error, failures: this.#failures }, signal);

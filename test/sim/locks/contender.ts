@@ -48,10 +48,16 @@ export class Contender {
   /** Whether the program is running and believes that it holds the lock, without one of the manual's excuses. */
   get claimsLock(): boolean {
     if (this.#held === undefined || this.#held.lost.aborted || this.#isEvicted) return false;
+    if (this.#isRolledBack) return false;
     const { now } = this.#world.scheduler;
     const isChecking =
       now < this.#checkedAtMs || (this.#thawedMs !== undefined && this.client.renewals > 0);
     return !this.host.isAsleep && !isChecking;
+  }
+
+  /** Whether the program believes that it holds the lock, although its client has had proof of a rollback. */
+  get ignoresRollback(): boolean {
+    return this.#held?.lost.aborted === false && this.client.witness.isKnownLost(this.#lease ?? 0);
   }
 
   start(isStopping: () => boolean, check: () => void): void {
@@ -92,7 +98,7 @@ export class Contender {
     const { cluster, scheduler } = this.#world;
     const id = this.#lease;
     const lease = id !== undefined && cluster.has(id) ? cluster.leases.get(id) : undefined;
-    if (id === undefined || lease === undefined) return;
+    if (id === undefined || lease?.owner !== this.name) return;
     this.#evicted = { id, atMs: scheduler.now };
     if (how === 'revoke') cluster.revoke(id);
     else delete lease.key;
@@ -114,6 +120,13 @@ export class Contender {
     return this.#evicted !== undefined && this.#evicted.id === this.#lease;
   }
 
+  /** Whether a rollback has affected this turn's lease, so that the server's promises about it are void. */
+  get #isRolledBack(): boolean {
+    const { witness } = this.client;
+    const id = this.#lease ?? 0;
+    return witness.isRolledBack(id) || witness.isKnownLost(id) || this.#world.sharedLeases.has(id);
+  }
+
   /** Whether the cluster and the network have been healthy for long enough that every renewal since went well. */
   get #isHealthy(): boolean {
     const { scheduler, ttlMs } = this.#world;
@@ -130,7 +143,7 @@ export class Contender {
     this.#thawedMs = undefined;
     note(this.name, 'acquired', held.key);
     const isValid = this.#world.cluster.has(this.#lease ?? 0) && !held.lost.aborted;
-    if (!isValid && !this.#isEvicted)
+    if (!isValid && !this.#isEvicted && !this.#isRolledBack)
       fail('L3', `${this.name} took the lock without a valid lease`);
     check();
     this.onAcquired();
@@ -139,7 +152,7 @@ export class Contender {
     if (!held.lost.aborted) return note(this.name, 'released');
     const reason = messageOf(held.lost.reason);
     note(this.name, 'lost', reason);
-    if (this.#isHealthy && !this.#isEvicted)
+    if (this.#isHealthy && !this.#isEvicted && !this.#isRolledBack)
       fail('L2', `${this.name} lost the lock in a healthy cluster: ${reason}`);
   }
 
@@ -154,7 +167,7 @@ export class Contender {
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
       note(this.name, 'gave up', error.message);
-      const mayGiveUp = this.#lease === undefined || this.#isEvicted;
+      const mayGiveUp = this.#lease === undefined || this.#isEvicted || this.#isRolledBack;
       if (!mayGiveUp && performance.now() < perfDeadline - 1)
         fail('L3', `${this.name} stopped waiting: ${error.message}`);
       return undefined;
@@ -166,6 +179,7 @@ export class Contender {
     const id = this.#lease;
     if (id === undefined) return;
     note(this.name, 'queued again');
+    if (this.#isRolledBack) return;
     if (cluster.has(id)) fail('L3', `${this.name} gave up its place, although its lease exists`);
     const hasDoubt =
       scheduler.now - Math.max(this.#steppedMs, this.client.timedOutMs) < 1.5 * ttlMs;

@@ -3,6 +3,7 @@ import { one } from '../mutants/mutant.ts';
 const clock = 'src/shared/time/steady-clock.ts';
 const state = 'src/client/locks/lease-state.ts';
 const keeper = 'src/client/locks/lease-keeper.ts';
+const detector = 'src/client/connection/rollback-detector.ts';
 const queue = 'src/client/locks/lock-queue.ts';
 
 const onWallClock = {
@@ -51,6 +52,30 @@ export const lockMutants = [
   {
     ...one('a revoked waiter queues again', keeper, { ' && !this.#state.isInContact(now)': '' }),
     faults: 'revoke',
+    breaks: 'L3',
+  },
+  {
+    ...one('a rollback is ignored', detector, { '!isLinearizable || ': 'true || ' }),
+    faults: 'rollback',
+    breaks: 'L5',
+  },
+  {
+    ...one('a holder outlasts a rollback', keeper, { 'onAbort(rolledBack,': 'onAbort(undefined,' }),
+    faults: 'rollback,reads',
+    breaks: 'L5',
+  },
+  {
+    ...one('a concurrent call proves a rollback', detector, {
+      '>= sent.revision': '>= this.seen.revision',
+    }),
+    faults: 'writes',
+    breaks: 'L2',
+  },
+  {
+    ...one('the lost revisions are remembered', detector, {
+      '{ revision, rolledBack: this': '{ revision: sent.revision, rolledBack: this',
+    }),
+    faults: 'rollback',
     breaks: 'L3',
   },
 ];

@@ -20,6 +20,7 @@ it('finds no violation, and reaches every outcome', async () => {
   expect(totals.seeds).toBe(seeds);
   for (const outcome of ['acquired', 'released', 'lost', 'queued again', 'gave up'])
     expect(totals[outcome], outcome).toBeGreaterThan(seeds);
+  expect(totals['saw a rollback']).toBeGreaterThan(seeds / 2);
 });
 
 it('is deterministic', async () => {

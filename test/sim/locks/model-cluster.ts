@@ -5,6 +5,7 @@ import type { Scheduler } from '../scheduler.ts';
 import { Host } from './host.ts';
 
 interface Lease {
+  readonly owner: string;
   readonly ttlMs: number;
   expiresAtMs: number;
   key?: { readonly key: string; readonly createRevision: number };
@@ -17,6 +18,8 @@ interface Lease {
 export class ModelCluster {
   hasLeader = true;
   revision = 1;
+  /** How often the cluster has been rolled back. */
+  rollbacks = 0;
   readonly leases = new Map<number, Lease>();
   readonly #scheduler: Scheduler;
   readonly #host: Host;
@@ -38,10 +41,28 @@ export class ModelCluster {
     return this.leases.has(id);
   }
 
-  grant(ttlMs: number): { id: number; ttlMs: number } {
+  grant(owner: string, ttlMs: number): { id: number; ttlMs: number } {
     this.#lastLeaseId += 1;
-    this.leases.set(this.#lastLeaseId, { ttlMs, expiresAtMs: this.#scheduler.now + ttlMs });
+    this.leases.set(this.#lastLeaseId, { owner, ttlMs, expiresAtMs: this.#scheduler.now + ttlMs });
     return { id: this.#lastLeaseId, ttlMs };
+  }
+
+  /** Returns a function that rolls the cluster back to this moment, after which it reuses revisions and lease IDs. */
+  snapshot(): () => void {
+    this.#expire();
+    const { revision } = this;
+    const [lastLeaseId, takenMs] = [this.#lastLeaseId, this.#scheduler.now];
+    const leases = structuredClone(this.leases);
+    return () => {
+      this.rollbacks += 1;
+      this.revision = revision;
+      this.#lastLeaseId = lastLeaseId;
+      this.leases.clear();
+      for (const [id, lease] of leases) {
+        lease.expiresAtMs += this.#scheduler.now - takenMs;
+        this.leases.set(id, lease);
+      }
+    };
   }
 
   /** Calls `renew` at once, or after the delay that the server's renewal rounds impose. */

@@ -58,6 +58,28 @@ const faults = {
   freeze: (target, ms) => target.sleep('freeze', ms),
   revoke: (target) => target.evict('revoke'),
   deleteKey: (target) => target.evict('deleteKey'),
+  /** Other clients write, so that concurrent calls return different revisions. */
+  writes: (_, ms, { cluster, scheduler, rng }) => {
+    for (let count = 0; count < 50; count += 1) {
+      scheduler.after(rng.between(0, ms), () => {
+        cluster.revision += 1;
+      });
+    }
+  },
+  /** The program reads other keys with the same client. */
+  reads: ({ client, host }, ms, { scheduler, rng }) => {
+    const read = () => void client.range({ start: 'other' }, {}).catch(() => undefined);
+    for (let count = 0; count < 10; count += 1)
+      scheduler.after(rng.between(0, ms), () => host.run(read));
+  },
+  /** The disks go back by `ms`. */
+  rollback: (_, ms, { cluster, scheduler, note }) => {
+    const rollBack = cluster.snapshot();
+    scheduler.after(ms, () => {
+      rollBack();
+      note('cluster', 'rolled back', `to revision ${cluster.revision}`);
+    });
+  },
 } satisfies Record<string, Fault>;
 
 export const faultNames = Object.keys(faults) as (keyof typeof faults)[];
@@ -84,6 +106,7 @@ export async function runLocks(seed: number, allowed: readonly string[]): Promis
     cluster: new ModelCluster(scheduler, rng),
     latencyMs: rng.magnitude(0.5, ttlMs / 4),
     idleMs: ttlMs * rng.magnitude(0.05, 5),
+    sharedLeases: new Set(),
     note: (who, event, detail = '') => {
       events.push(`${scheduler.now.toFixed(1).padStart(9)} ${who} ${event} ${detail}`);
       counts.set(event, (counts.get(event) ?? 0) + 1);
@@ -120,6 +143,8 @@ async function supervise(world: World, all: readonly Contender[], endMs: number)
   const check = (): void => {
     const holders = all.filter((one) => one.claimsLock).map(({ name }) => name);
     if (holders.length > 1) world.fail('L1', `${holders.join(' and ')} hold the lock`);
+    const stale = all.find((one) => one.ignoresRollback);
+    if (stale) world.fail('L5', `${stale.name} holds the lock after it saw the cluster go back`);
   };
   const poll = (): void => {
     check();

@@ -12,6 +12,8 @@ export interface World {
   readonly latencyMs: number;
   /** The mean time between a contender's turns. If it is long, the lock is often free. */
   readonly idleMs: number;
+  /** The lease IDs that a client used for another client's lease, after a rollback that it had not seen. */
+  readonly sharedLeases: Set<number>;
   /** Records an event for the report of a failure, and counts it by its text. */
   note(who: string, event: string, detail?: string): void;
   /** Ends the run with a violation. */

@@ -223,6 +223,12 @@ export class FakeServer extends CannedServices {
     this.#stopped = Promise.all(closed).then(() => undefined);
   }
 
+  /** Like `stop`, but resolves once the port is free. */
+  async stopAndWait(): Promise<void> {
+    this.stop();
+    await this.#stopped;
+  }
+
   /** The shared store as this server sees it. `serve` runs each write and each read barrier. */
   #node(serve: <Result>(run: () => Promise<Result>) => Promise<Result>): LocalNode {
     const { store } = this;
