@@ -71,11 +71,12 @@ export class Connection {
     headers: OutgoingHttpHeaders = {},
   ) {
     this.#headers = headers;
-    this.#endpoint = endpoint;
+    // Once calls carry a cluster ID, another cluster's servers reject them.
+    this.#endpoint = { ...endpoint, isVerified: () => pin.id !== undefined };
     this.#pin = pin;
     this.#security = security;
     this.#target = buildTarget(endpoint, security);
-    this.#subchannel = new Subchannel(endpoint, security);
+    this.#subchannel = new Subchannel(this.#endpoint, security);
     setMaxListeners(0, this.#closing.signal);
   }
 
@@ -301,7 +302,8 @@ export class Connection {
   }
 
   #timeoutError(): MokvError {
-    if (resolver.isUnresolved(this.#endpoint.host)) return unresolvedError(this.address);
+    const { host, isVerified } = this.#endpoint;
+    if (resolver.isUnresolved(host, isVerified?.())) return unresolvedError(this.address);
     return new ConnectError(this.address, 'timed out', {
       hint: 'check the address and any firewall rules',
     });

@@ -126,13 +126,15 @@ it('resumes a watch at another address if the only reachable one freezes', async
   expect((await watch.next()).value).toMatchObject({ type: 'changes' });
 });
 
-it('reconnects to the last address while lookups fail, and follows a changed record', async () => {
+it('reconnects to the last address of a known cluster while lookups fail, and follows a changed record', async () => {
   const server = await new FakeServer({ home: fixture.home }).start();
+  const clusterId = '0123456789abcdef';
+  server.store.clusterId = clusterId;
   onTestFinished(() => server.stop());
   const { dns, host, name, first, forwards } = await nameFor([server, server]);
   // Close each client, or its server discovery would connect to the new address too.
   const setOnce = async (value: string) => {
-    await using client = fixture.clientAt(name);
+    await using client = fixture.clientAt(name, { clusterId });
     await client.set('a', value);
   };
   dns.records.set(host, ips.slice(0, 1));
@@ -144,6 +146,19 @@ it('reconnects to the last address while lookups fail, and follows a changed rec
   await setOnce('3');
   expect(forwards[1]?.connections).toBe(1);
 });
+
+it.for([[[]], ['silent']] as const)(
+  'does not use the last address for an unknown cluster if the lookup gives %j',
+  async ([record]) => {
+    const { dns, host, name, first } = await nameFor([fixture.server(0)]);
+    await fixture.clientAt(name).set('a', '1');
+    dns.records.set(host, record);
+    await expect(fixture.clientAt(name).set('a', '2', { timeoutMs: 500 })).rejects.toMatchObject({
+      message: `cannot connect to ${name}: cannot resolve the host name`,
+    });
+    expect(first.connections).toBe(1);
+  },
+);
 
 it('blames a silent lookup instead of the firewall', async () => {
   const name = `${fakeDns().add('silent')}:1`;

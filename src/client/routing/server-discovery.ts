@@ -69,7 +69,8 @@ export class ServerDiscovery {
   resolveSeed(address: string): void {
     const seed = this.#table.isSeed(address) ? this.#table.endpointOf(address) : undefined;
     if (seed === undefined) return;
-    resolver.resolve(seed.host, { maxAgeMs: limits.lookupMs }).then(
+    const isVerified = this.#connections.pin.id !== undefined;
+    resolver.resolve(seed.host, { maxAgeMs: limits.lookupMs, isVerified }).then(
       (found) => this.#table.setAddresses(seed, found),
       // The connection attempt reports the failure.
       () => undefined,

@@ -27,8 +27,8 @@ describe('Resolver', () => {
       else lookup.reject(new Error(`no ${host}`));
       await vi.advanceTimersByTimeAsync(0);
     };
-    const ask = (host: string, maxAgeMs = 0) =>
-      resolver.resolve(host, { maxAgeMs }).then(
+    const ask = (host: string, maxAgeMs = 0, isVerified = true) =>
+      resolver.resolve(host, { maxAgeMs, isVerified }).then(
         (found) => found.map(({ address }) => address).join(),
         (error: Error) => error.message,
       );
@@ -67,6 +67,21 @@ describe('Resolver', () => {
     expect([await waiting, await ask('a')]).toEqual(['10.0.0.1', '10.0.0.1']);
     await finish('a');
     expect(await ask('a')).toBe('10.0.0.1');
+  });
+
+  it('makes a caller that cannot verify the server wait for the lookup, and accept its answer', async () => {
+    const { ask, finish, lookUp } = create();
+    await lookUp('a', ['10.0.0.1']);
+    const moved = ask('a', 0, false);
+    await finish('a', ['10.0.0.2'], 5000);
+    const deleted = ask('a', 0, false);
+    await finish('a', [], 150);
+    expect([await moved, await deleted, await ask('a', 0, false)]).toEqual([
+      '10.0.0.2',
+      'no a',
+      'no a',
+    ]);
+    expect(await ask('a')).toBe('10.0.0.2');
   });
 
   it('backs off after each failure, up to 2 s', async () => {
@@ -141,6 +156,16 @@ describe('Resolver', () => {
 });
 
 describe('dialOptions', () => {
+  it('lets only a verified caller dial an address that its name no longer has', async () => {
+    const target = { host: fakeDns().add(['127.0.0.2']), port: 1, ip: '127.0.0.1' };
+    const lookUp = (isVerified: boolean) =>
+      new Promise((resolve) => {
+        const { host, lookup } = dialOptions({ ...target, isVerified: () => isVerified });
+        lookup(host, {}, (error, address) => resolve(error?.code ?? address));
+      });
+    expect([await lookUp(true), await lookUp(false)]).toEqual(['127.0.0.1', 'ENOTFOUND']);
+  });
+
   it.each([true, false])('connects with autoSelectFamily %s', async (autoSelectFamily) => {
     const server = createServer((socket) => socket.destroy());
     onTestFinished(() => void server.close());

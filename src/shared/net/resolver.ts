@@ -34,6 +34,8 @@ interface NameState {
 /** An endpoint and, optionally, the one address of its host name to connect to. */
 export interface DialTarget extends HostPort {
   readonly ip?: string;
+  /** Whether the caller would notice another cluster's server, and may therefore use remembered addresses. */
+  readonly isVerified?: () => boolean;
 }
 
 /**
@@ -56,10 +58,14 @@ export class Resolver {
   }
 
   /**
-   * Returns the host's addresses, or its previous ones if the lookup fails or is slow. Rejects with the lookup's error
-   * if it has none. A successful result younger than `maxAgeMs` is reused.
+   * Returns the host's addresses, or rejects with the lookup's error. A successful result younger than `maxAgeMs` is
+   * reused. If the lookup fails or is slow, a caller that verifies who answers gets the previous addresses, however old.
+   * For any other caller, they could lead to a cluster that the name has been moved away from.
    */
-  async resolve(host: string, { maxAgeMs = 0, family = 0 } = {}): Promise<Addresses> {
+  async resolve(
+    host: string,
+    { maxAgeMs = 0, family = 0, isVerified = false } = {},
+  ): Promise<Addresses> {
     if (isIP(host) !== 0) return [{ address: host, family: isIP(host) }];
     const state = this.#use(host, family);
     const { failure, finishedMs, usedMs } = state;
@@ -74,11 +80,11 @@ export class Resolver {
     if (state.lookup) {
       const { done, sinceMs } = state.lookup;
       const waitMs = sinceMs + limits.waitMs - usedMs;
-      if (!state.addresses && !failure?.isSlow) await done;
+      if (!(isVerified && state.addresses) && !failure?.isSlow) await done;
       else if (waitMs > 0) await within(waitMs, done);
     }
     const { addresses, demoted } = state;
-    if (!addresses) throw state.failure?.error;
+    if (!addresses || (state.failure && !isVerified)) throw state.failure?.error;
     return addresses.toSorted((a, b) => demoted.indexOf(a.address) - demoted.indexOf(b.address));
   }
 
@@ -90,10 +96,12 @@ export class Resolver {
     state.demoted = [...others, address].slice(-state.addresses.length);
   }
 
-  /** Whether the host was looked up, but has no address yet. */
-  isUnresolved(host: string): boolean {
+  /** Whether the host was looked up, but has no address that the caller may use. */
+  isUnresolved(host: string, isVerified = false): boolean {
     const state = this.#names.get(host);
-    return state !== undefined && !state.addresses;
+    if (!state?.addresses) return state !== undefined;
+    const waitedMs = state.lookup ? this.#now() - state.lookup.sinceMs : 0;
+    return !isVerified && (state.failure !== undefined || waitedMs >= limits.waitMs);
   }
 
   /** The names in use whose lookups fail or don't respond. */
@@ -159,14 +167,22 @@ async function systemLookup(host: string, family: number): Promise<Addresses> {
 /** Shared by the whole process, as the lookup threads are. */
 export const resolver = new Resolver();
 
+/** One address of a name comes from an earlier lookup, so an unverified caller checks that the name still has it. */
+async function addressesOf({ host, ip, isVerified }: DialTarget): Promise<Addresses> {
+  if (isVerified?.()) return resolver.resolve(ip ?? host, { isVerified: true });
+  const found = (await resolver.resolve(host)).filter(({ address }) => address === (ip ?? address));
+  if (found.length > 0) return found;
+  throw Object.assign(new Error(`${host} no longer has this address`), { code: 'ENOTFOUND' });
+}
+
 /** Returns the options that make `net`, `tls` and `http` connect through the resolver. */
-export function dialOptions({ host, port, ip }: DialTarget): HostPort & { lookup: LookupFunction } {
+export function dialOptions(target: DialTarget): HostPort & { lookup: LookupFunction } {
   const lookup: LookupFunction = (_, { all }, done) => {
-    resolver.resolve(ip ?? host).then(
+    addressesOf(target).then(
       (found) =>
         all ? done(null, [...found]) : done(null, found[0]?.address ?? '', found[0]?.family),
       (error) => done(error, []),
     );
   };
-  return { host, port, lookup };
+  return { host: target.host, port: target.port, lookup };
 }

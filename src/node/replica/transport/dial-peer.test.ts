@@ -12,6 +12,7 @@ import {
   testPki,
 } from '../../../../test/support/transport/test-transport.ts';
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
+import { resolver } from '../../../shared/net/resolver.ts';
 
 let peers: TestPeers;
 
@@ -136,6 +137,20 @@ describe('a peer with a host name', () => {
     onTestFinished(() => setDefaultAutoSelectFamily(true));
     const [one, two] = [await peers.start('n1'), await peers.start('n2')];
     const address = `${fakeDns().add(['127.0.0.2', '127.0.0.1'])}:${parseEndpoint(two.address).port}`;
+    await until('a request', () => {
+      one.transport.send(heartbeat(one, { id: 'n2', address }, 1));
+      return some(two.requests);
+    });
+    expect(two.requests).not.toEqual([]);
+  });
+
+  it('is reached at its last address while lookups fail', async () => {
+    const [one, two] = [await peers.start('n1'), await peers.start('n2')];
+    const dns = fakeDns();
+    const host = dns.add(['127.0.0.1']);
+    await resolver.resolve(host);
+    dns.records.set(host, []);
+    const address = `${host}:${parseEndpoint(two.address).port}`;
     await until('a request', () => {
       one.transport.send(heartbeat(one, { id: 'n2', address }, 1));
       return some(two.requests);

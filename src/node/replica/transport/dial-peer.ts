@@ -11,7 +11,7 @@ import {
   isVerificationError,
 } from '../../../shared/net/certificate-validity.ts';
 import { type HostPort, parseHostPort } from '../../../shared/net/host-port.ts';
-import { dialOptions, resolver } from '../../../shared/net/resolver.ts';
+import { type DialTarget, dialOptions, resolver } from '../../../shared/net/resolver.ts';
 import { connectTls, sniOptions } from '../../../shared/net/tls-client.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
@@ -81,7 +81,7 @@ export async function dialPeer(
  */
 async function dialPlain(
   id: ServerId,
-  address: HostPort,
+  address: DialTarget,
   signal: AbortSignal,
   onAccepted: (() => void) | undefined,
 ): Promise<DialedConnection> {
@@ -161,7 +161,7 @@ async function supportsTls(socket: Socket): Promise<boolean> {
  * Connects, sends the first byte and passes the socket to `use`. Destroys the socket on any error.
  */
 async function withConnection<Result>(
-  address: HostPort,
+  address: DialTarget,
   signal: AbortSignal,
   use: (socket: Socket) => Promise<Result>,
 ): Promise<Result> {
@@ -170,7 +170,7 @@ async function withConnection<Result>(
   using _ = onAbort(signal, () => {
     const metadata = { reason: 'unresolved' } as const;
     socket.destroy(
-      resolver.isUnresolved(host)
+      resolver.isUnresolved(host, address.isVerified?.())
         ? new MokvError('UNAVAILABLE', `the lookup of ${host} timed out`, { metadata })
         : new Error('connection timed out'),
     );
@@ -258,9 +258,10 @@ async function writeBytes(socket: Socket, bytes: Buffer): Promise<void> {
   });
 }
 
-function parsePeerAddress(address: string): HostPort {
+/** The handshake checks a peer's name, and its requests carry the cluster ID. */
+function parsePeerAddress(address: string): DialTarget {
   const parsed = parseHostPort(address);
-  if (parsed !== undefined) return parsed;
+  if (parsed !== undefined) return { ...parsed, isVerified: () => true };
   throw new MokvError(
     'INVALID_ARGUMENT',
     `invalid peer address ${quoted(address)}: expected host:port`,
