@@ -1,4 +1,4 @@
-import { keysService, kvService } from '../api/services.ts';
+import { keysService } from '../api/services.ts';
 import { serialQueue } from '../shared/async/serial-queue.ts';
 import { MokvError } from '../shared/errors.ts';
 import { isMilliseconds, isWholeNumber, knownFields } from '../shared/formats/check-fields.ts';
@@ -294,7 +294,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   /** Lists the cluster's servers and their client addresses. */
   getServers(options: CallOptions = {}): Promise<readonly ServerInfo[]> {
     return clientCall({ method: 'getServers' }, options, async (call) => {
-      const response = await this.#calls.unary(kvService.getServers, {}, callKinds.query, call);
+      const response = await this.#nodeCalls.servers(call);
       return response.servers.map(({ id, rpcAddr, isLeader }) => ({
         id: id ?? '',
         address: rpcAddr ?? '',

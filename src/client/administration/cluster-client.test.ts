@@ -31,6 +31,44 @@ afterEach(() => {
 
 afterAll(() => rm(home, { recursive: true }));
 
+describe('a description of the cluster', () => {
+  beforeEach(() => {
+    for (const [server, nodeId, leaderId] of [
+      [a, 'n1', ''],
+      [b, 'n2', 'n2'],
+    ] as const) {
+      server.status = { nodeId, leaderId, role: leaderId ? 'leader' : 'candidate' };
+      server.servers = [{ id: 'n2', rpcAddr: b.endpoint, isLeader: leaderId !== '' }];
+      server.pool = { nodeId };
+    }
+  });
+
+  it.for<[string, (client: KvClient) => Promise<unknown>, object]>([
+    ['status', ({ cluster }) => cluster.status(), { nodeId: 'n2' }],
+    ['servers', (client) => client.getServers(), [{ isLeader: true }]],
+    ['gossip members', ({ gossip }) => gossip.members({}), { nodeId: 'n2' }],
+    [
+      'members',
+      ({ cluster }) => cluster.members(),
+      { view: { first: { nodeId: 'n2' }, pool: { nodeId: 'n2' } } },
+    ],
+  ])('takes the %s from an endpoint that has a leader', async ([, describe, expected]) => {
+    expect(await describe(await clientOf([a.endpoint, b.endpoint]))).toMatchObject(expected);
+  });
+
+  it('comes from a node that is named, or is the only endpoint', async () => {
+    const { cluster } = await clientOf([a.endpoint, b.endpoint]);
+    expect(await cluster.status({ at: parseEndpoint(a.endpoint) })).toMatchObject({ nodeId: 'n1' });
+    expect(await (await clientOf([a.endpoint])).cluster.status()).toMatchObject({ nodeId: 'n1' });
+  });
+
+  it('does not wait for an election, or for long for a hung endpoint', async () => {
+    b.behavior = () => 'hang';
+    const { cluster } = await clientOf([a.endpoint, b.endpoint]);
+    expect(await cluster.status({ timeoutMs: 600_000 })).toMatchObject({ nodeId: 'n1' });
+  });
+});
+
 describe('a restore', () => {
   const data = Buffer.from('data');
 

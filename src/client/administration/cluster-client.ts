@@ -82,7 +82,7 @@ export class ClusterClient {
     return this.#calls.only;
   }
 
-  /** Returns the status of the node specified by `at`, or by default of the first node that responds. */
+  /** Returns the status of the node specified by `at`, or by default of an endpoint that has a leader, if any does. */
   status(options: NodeCallOptions = {}): Promise<Status> {
     return this.#status({}, options);
   }
@@ -91,7 +91,9 @@ export class ClusterClient {
     const status = await this.#calls.unary(
       clusterService.status,
       request,
-      callKinds.query,
+      request.ofMember
+        ? callKinds.query
+        : { ...callKinds.query, hasLeader: ({ leaderId }) => leaderId !== '' },
       options,
     );
     this.#calls.addresses.update(status.servers);

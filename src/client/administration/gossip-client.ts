@@ -14,7 +14,9 @@ export class GossipClient {
     this.#calls = calls;
   }
 
+  /** Prefers a node that has a leader, because one that is cut off reports all others as failed. */
   async members(call: CallOptions): Promise<mokv.v1.MembersResponse> {
+    await this.#calls.preferLeader(call);
     return await this.#calls.unary(gossipService.members, {}, callKinds.query, call);
   }
 

@@ -1,5 +1,6 @@
-import type { mokv } from '../../api/gen/messages.js';
-import { clusterService, type Method } from '../../api/services.ts';
+import type { api, mokv } from '../../api/gen/messages.js';
+import { clusterService, kvService, type Method } from '../../api/services.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { validateOptions } from '../check-arguments.ts';
@@ -27,6 +28,8 @@ const limits = {
    * only have been buffered. Only an upload that has run this long is restarted after a failure.
    */
   servedMs: 1000,
+  /** How long the other endpoints get to show a leader after one has reported none. */
+  leaderSearchMs: 1000,
 } as const;
 
 interface Upload<RequestShape> {
@@ -55,16 +58,19 @@ export class NodeCalls {
     });
   }
 
+  /** With `hasLeader` and without `at`, prefers a node that has a leader. */
   async unary<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
-    kind: CallKind,
+    kind: CallKind & { readonly hasLeader?: (response: Response) => boolean },
     given: NodeCallOptions,
   ): Promise<Response> {
     const { at, ...options } = validateOptions('node', given);
     const started = performance.now();
     let failure: MokvError | undefined;
     try {
+      if (at === undefined && kind.hasLeader)
+        return await this.#describe(method, request, kind.hasLeader, options);
       if (at === undefined) return await this.#calls.unary(method, request, kind, options);
       const call = this.#calls.resolveLimits(options);
       const connection = await this.#open(at, call);
@@ -76,6 +82,16 @@ export class NodeCalls {
       if (at)
         this.#calls.trace(method.path, formatHostPort(this.addresses.of(at)), started, failure);
     }
+  }
+
+  servers(call: CallOptions): Promise<api.GetServersResponse> {
+    const hasLeader = ({ servers }: api.GetServersResponse) => servers.some((one) => one.isLeader);
+    return this.unary(kvService.getServers, {}, { ...callKinds.query, hasLeader }, call);
+  }
+
+  /** Steers the next query to a node that has a leader, for responses that don't show whether their node is cut off. */
+  async preferLeader(call: NodeCallOptions): Promise<void> {
+    if (call.at === undefined && this.#calls.seeds.length > 1) await this.servers(call);
   }
 
   /** Returns the first status that names a leader. Rejects with `noLeader`'s error once every server was tried. */
@@ -173,6 +189,32 @@ export class NodeCalls {
     } catch (error) {
       throw errorForCaller(error, checked.signal);
     }
+  }
+
+  /** A node without a leader may be cut off. The first endpoint that has one then answers this and later queries. */
+  async #describe<RequestShape, Request, ResponseShape, Response>(
+    method: Method<RequestShape, Request, ResponseShape, Response>,
+    request: RequestShape,
+    hasLeader: (response: Response) => boolean,
+    options: CallOptions,
+  ): Promise<Response> {
+    const calls = this.#calls;
+    const { perfDeadline, signal } = calls.resolveLimits(options);
+    const first = await calls.unary(method, request, callKinds.query, options);
+    if (hasLeader(first) || calls.seeds.length < 2) return first;
+    using search = new LinkedAbortController(signal);
+    const started = performance.now();
+    const waitMs = Math.min(limits.leaderSearchMs, (perfDeadline - started) / 2);
+    const call = { perfDeadline: started + waitMs, signal: search.signal };
+    const answers = calls.seeds.map(async (seed) => {
+      const response = await (await calls.open(seed, call)).unary(method, request, call);
+      if (!hasLeader(response)) throw new Error('no leader');
+      search.abort();
+      calls.prefer(seed);
+      calls.trace(method.path, formatHostPort(seed), started);
+      return response;
+    });
+    return await Promise.any(answers).catch(() => first);
   }
 
   #open(node: HostPort, call: CallLimits): Promise<Connection> {

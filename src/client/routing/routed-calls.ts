@@ -16,7 +16,7 @@ import {
 import { clientHeaders, type Introduction } from '../connection/client-headers.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection, Wait } from '../connection/connection.ts';
-import { ConnectionPool, nameOf } from '../connection/connection-pool.ts';
+import { ConnectionPool, nameOf, targetKey } from '../connection/connection-pool.ts';
 import type { ClientSecurity } from '../connection/credentials.ts';
 import type { RollbackDetector } from '../connection/rollback-detector.ts';
 import type { CallOptions } from '../kv-api.ts';
@@ -199,6 +199,16 @@ export class RoutedCalls {
     const connection = await this.#connections.open(endpoint, call);
     await this.#succession.verify(connection, call);
     return connection;
+  }
+
+  /** The configured endpoints, and the addresses of their host names. */
+  get seeds(): readonly DialTarget[] {
+    return this.#table.seeds;
+  }
+
+  /** Makes queries try this server first. */
+  prefer(server: DialTarget): void {
+    this.#table.recordSuccess(targetKey(server));
   }
 
   get clusterId(): string | undefined {

@@ -152,14 +152,16 @@ export class ConnectionMonitor {
     }
   }
 
-  /** Tries the endpoint that last responded, then the other endpoints, then any server known to the client. */
+  /** Tries the endpoint that last responded, then the other endpoints, then any server known to the client. Prefers one that has a leader. */
   async #fetchStatus(cluster: ClusterClient, call: CallLimits): Promise<mokv.v1.StatusResponse> {
     const endpoints = this.#session.connection.endpoints.value.map(parseEndpoint);
     for (let attempt = 0; attempt < endpoints.length; attempt += 1) {
       const at = endpoints[this.#endpoint % endpoints.length];
       const perfDeadline = Math.min(call.perfDeadline, performance.now() + limits.endpointMs);
       try {
-        return await cluster.status({ ...call, perfDeadline, at });
+        const status = await cluster.status({ ...call, perfDeadline, at });
+        if (status.leaderId !== '' || endpoints.length === 1) return status;
+        break;
       } catch (error) {
         if (!(error instanceof MokvError) || error.code === 'PERMISSION_DENIED') throw error;
         this.#endpoint += 1;
