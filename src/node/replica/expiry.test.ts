@@ -144,7 +144,7 @@ describe('a write of a range', () => {
       harness.tick();
       harness.settle();
     }
-    harness.wallOriginMs += 60_000;
+    harness.suspendedMs += 60_000;
     harness.changes.length = 0;
     const [answers, sequence] = [new Map<string, unknown>(), {}];
     const answer = (name: string) => (_: unknown, outcome: unknown) => answers.set(name, outcome);

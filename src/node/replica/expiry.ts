@@ -46,8 +46,8 @@ export class Expiry {
 
   /**
    * Returns the command to propose if anything has expired by the next batch's timestamp. Call `onSettled` once it is
-   * applied or lost. The state machine uses the batch timestamp, so a wrong clock deletes keys early or late, but
-   * identically on all nodes.
+   * applied or lost. The state machine uses the batch timestamp, so a leader that starts with a wrong clock
+   * deletes keys early or late, but identically on all nodes.
    */
   nextCommand(store: Store, { term, timeMs, elapsedMs }: LeaderTime): Command | undefined {
     const { nextExpiryMs, firstLeaseLeftMs: leftMs } = store;

@@ -19,6 +19,8 @@ export type Done<Result> = (error: Error | undefined, result: Result | undefined
 export interface ReplicaPorts {
   /** Monotonic milliseconds. */
   now(): number;
+  /** Like `now`, which is the default, but includes the time that the machine was suspended. */
+  steadyNow?(): number;
   /** Unix milliseconds. Batches carry this time, and the state machine uses it to expire keys. */
   wallClock(): number;
   /** Runs the work after pending socket input has been processed. */

@@ -132,8 +132,7 @@ describe('a replica that is the only voter', () => {
     harness.tick(990);
     harness.settle();
     expect(harness.replica.store.get(bytes('a'))?.expiresAtMs).toBe(1_001_020);
-    // The clock notices only at the first tick that the wall clock is behind.
-    harness.tick(1000);
+    harness.tick(20);
     harness.settle();
     expect(harness.replica.store.keys).toBe(0);
   });

@@ -23,11 +23,11 @@ import { Applier } from './applier.ts';
 import { Batcher } from './batcher.ts';
 import { hasBatch } from './command-formats.ts';
 import { DelayedSends } from './delayed-sends.ts';
-import { BatchClock, ElapsedTime, Expiry } from './expiry.ts';
-import { LeaderClock } from './leader-clock.ts';
+import { ElapsedTime, Expiry } from './expiry.ts';
 import type { Done, ReplicaPorts } from './ports.ts';
 import { nodeStoppingError, Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
+import { ReplicaClock } from './replica-clock.ts';
 import { type SnapshotLimits, Snapshots } from './snapshots.ts';
 import { reportStore, syncMemory } from './sync-memory.ts';
 
@@ -65,8 +65,7 @@ export class Replica {
   readonly #batcher: Batcher;
   readonly #reads = new Reads();
   readonly #expiry = new Expiry();
-  readonly #clock = new BatchClock();
-  readonly #leaderClock = new LeaderClock();
+  readonly #clock: ReplicaClock;
   readonly #elapsed = new ElapsedTime();
   readonly #snapshots: Snapshots;
   readonly #applier: Applier;
@@ -115,6 +114,7 @@ export class Replica {
           this.#runIteration();
         }),
     });
+    this.#clock = new ReplicaClock(raft, ports, this.#applier);
   }
 
   /** @throws UNAVAILABLE if `hasStore` is false. Timers, status and metrics use `summary`, which never throws. */
@@ -170,19 +170,13 @@ export class Replica {
    * batch.
    */
   get timeMs(): number {
-    return this.#timeAt(this.#ports.wallClock());
+    return this.#clock.timeAt(this.#ports.wallClock());
   }
 
-  /** How far `timeMs` is ahead of this node's wall clock. */
+  /** How far `timeMs` is ahead of this node's wall clock. 0 if it is behind, which a batch cannot record. */
   get aheadMs(): number {
     const wallMs = this.#ports.wallClock();
-    return this.#timeAt(wallMs) - wallMs;
-  }
-
-  #timeAt(wallMs: number): number {
-    const now = this.#ports.now();
-    const leaderMs = this.#raft.isLeader ? undefined : this.#leaderClock.at(now);
-    return this.#clock.timeMs({ storeMs: this.summary.timeMs, wallMs: leaderMs ?? wallMs, now });
+    return Math.max(this.#clock.timeAt(wallMs) - wallMs, 0);
   }
 
   /**
@@ -190,7 +184,7 @@ export class Replica {
    * the one in the last read index response, and the one in the last applied batch.
    */
   get barrierTimeMs(): number {
-    return Math.max(this.#leaderClock.readTimeMs, this.summary.timeMs);
+    return Math.max(this.#clock.leader.readTimeMs, this.summary.timeMs);
   }
 
   /** The time since this node last proposed a batch, or 0 if it is not the leader. */
@@ -342,7 +336,7 @@ export class Replica {
       const now = this.#ports.now();
       this.#raft.tick(now);
       if (!this.#raft.isLeader) this.#abandonStuckProposals(now);
-      if (!this.#raft.isLeader) this.#clock.follow({ storeMs: this.summary.timeMs, now });
+      if (!this.#raft.isLeader) this.#clock.follow();
       this.#expire();
       this.#pump();
       syncMemory(this.memory, this.hasStore ? this.store : undefined, this.#raft);
@@ -386,13 +380,13 @@ export class Replica {
     const inbox = this.#inbox;
     this.#inbox = [];
     for (const message of inbox) {
-      this.#leaderClock.onReceived(message, this.term, now);
+      this.#clock.leader.onReceived(message, this.term, now);
       this.#raft.step(message, now);
     }
     this.#propose(now);
     const readId = this.#reads.submitWaiting();
     if (readId !== undefined) {
-      if (this.#raft.isLeader) this.#leaderClock.readTimeMs = this.timeMs;
+      if (this.#raft.isLeader) this.#clock.leader.readTimeMs = this.timeMs;
       this.#raft.readIndex(readId, now);
     }
     this.#pump();
@@ -415,8 +409,8 @@ export class Replica {
     if (!this.#proposals.hasWaiting) return;
     if (this.#raft.isLeader && (this.#isWriting || this.#batcher.isHolding(now))) return;
     const wallMs = this.#ports.wallClock();
-    const timeMs = this.#timeAt(wallMs);
-    this.#batcher.propose(timeMs, timeMs - wallMs, now);
+    const timeMs = this.#clock.timeAt(wallMs);
+    this.#batcher.propose(timeMs, Math.max(timeMs - wallMs, 0), now);
   }
 
   /**
@@ -520,7 +514,7 @@ export class Replica {
       const configuration = decodeConfiguration(entry.data);
       this.#unreported = { configuration, configurationIndex: entry.index };
     }
-    this.#leaderClock.onApplied(entry, timeMs);
+    this.#clock.leader.onApplied(entry, timeMs);
     this.#snapshots.onApplied(entry);
     if (this.store.purgedIndex === entry.index) this.#raft.eraseLog();
     this.views.applied(entry.data.length);

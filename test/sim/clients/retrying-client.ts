@@ -2,8 +2,9 @@ import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/c
 import { byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import { setUser } from '../../support/kv/subjects.ts';
+import { ExpiryClock } from '../checkers/expiry-clock.ts';
 import { Violation } from '../checkers/violation.ts';
-import type { Answer, Operation } from '../history.ts';
+import { type Answer, type Operation, unrecordedPrefix } from '../history.ts';
 import type { Event } from '../scheduler.ts';
 import type { RunningProcess, SimMachine } from '../world.ts';
 import { answerOfError, createResponseGuard, leaderOf } from './answers.ts';
@@ -26,6 +27,14 @@ const limits = {
   deferredMsMax: 15_000,
 } as const;
 
+/** Outlives the run, so that every step of a leader's wall clock finds a TTL to shorten. */
+const longLivedWrite: Command = {
+  type: 'set',
+  key: byteStringOfText(`${unrecordedPrefix}ttl`),
+  value: Buffer.alloc(0),
+  ttlMs: 30 * 86_400_000,
+};
+
 /** The state of one request across all its attempts. */
 interface Request {
   /** Undefined if the operation is not recorded in the history. */
@@ -47,6 +56,7 @@ export class RetryingClient {
   readonly #name: string;
   readonly #writes: RetriedWrites;
   readonly #open = new Set<Request>();
+  readonly #expiryClock = new ExpiryClock();
   #sequence = 0;
   #leaderHint: string | undefined;
   #isStopped = false;
@@ -70,6 +80,8 @@ export class RetryingClient {
   #begin(): void {
     const { history, number, rng, world } = this.#options;
     if (world.profile.sessions.expiring && rng.chance(0.05)) this.#grantLease();
+    if (!world.profile.sessions.expiring && this.#sequence % 16 === 1)
+      this.#sendOnce(longLivedWrite);
     if (rng.chance(0.05)) this.#sendOnce(retentionCommand(rng));
     // Several clients race to update each version of the user list, and only one wins.
     if (this.#sequence % 16 === 15) this.#sendOnce(setUser(this.#sequence >> 5, this.#name));
@@ -127,6 +139,7 @@ export class RetryingClient {
     const { command, key } = request;
     // The request may have been in flight, or queued in a paused process, when the run ended.
     if (this.#isStopped) return;
+    this.#expiryClock.sample(process);
     const note = key.sequence % 7 === 0 ? byteStringOfText(`note ${key.sequence}`) : undefined;
     process.replica.propose(
       { ...command, request: key, user: key.client, note },

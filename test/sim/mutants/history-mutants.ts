@@ -21,4 +21,7 @@ export const historyMutants: readonly Mutant[] = [
   one('history: a counter ignores decrements', `${kv}/commands/increment.ts`, {
     'before + by': 'before + (by < 0n ? 0n : by)',
   }),
+  one('expiry: a step of the wall clock shortens TTLs', 'src/node/replica/slewed-clock.ts', {
+    '!isClose && this.#mayStep()': '!isClose',
+  }),
 ];

@@ -32,6 +32,8 @@ export class ReplicaHarness {
   now = 0;
   /** The wall-clock time at the start. */
   wallOriginMs = 1_000_000;
+  /** Time that only the monotonic clock misses. */
+  suspendedMs = 0;
   peersReadBatches = true;
   /** Hook that controls when a snapshot save completes. */
   onSaving = (end: () => void): unknown => this.#deferred.push(end);
@@ -157,7 +159,8 @@ export class ReplicaHarness {
     return {
       now: () => this.now,
       pacer: new Pacer(() => this.now),
-      wallClock: () => this.wallOriginMs + this.now,
+      steadyNow: () => this.now + this.suspendedMs,
+      wallClock: () => this.wallOriginMs + this.now + this.suspendedMs,
       defer: (work) => this.#deferred.push(work),
       later: (delayMs, work) => this.#timers.push({ dueAt: this.now + delayMs, work }),
       send: (message) => this.sent.push(message),
