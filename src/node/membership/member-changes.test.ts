@@ -6,6 +6,7 @@ import { ReplicaHarness } from '../../../test/support/raft/replica-harness.ts';
 import { withdrawn } from '../../../test/support/server/fake-ports.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Member } from '../gossip/core/output.ts';
+import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { ProbedPeer } from '../replica/transport/probe-peer.ts';
 import { type Actor, internal } from '../server/actor.ts';
 import { MemberChanges } from './member-changes.ts';
@@ -74,18 +75,15 @@ describe('the leader of a cluster with an ID', () => {
 
   it('aborts the promotion of a server that is removed while catching up', async () => {
     const { replica } = harness;
-    replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
-    harness.settle();
+    commitChange(harness, { type: 'addNonvoter', id: 'n2', address: 'host:2' });
     const promoted = new MemberChanges(replica, () => Promise.reject()).promote(internal, 'n2');
-    replica.changeConfiguration({ type: 'removeServer', id: 'n2' });
-    harness.settle();
+    commitChange(harness, { type: 'removeServer', id: 'n2' });
     await expect(promoted).rejects.toMatchObject({ code: 'NOT_FOUND' });
     expect(members()).toEqual(['n1']);
   });
 
   it('aborts a promotion whose caller loses access while the server catches up', async () => {
-    harness.replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
-    harness.settle();
+    commitChange(harness, { type: 'addNonvoter', id: 'n2', address: 'host:2' });
     const caller = { ...internal };
     const promoted = new MemberChanges(harness.replica, () => Promise.reject()).promote(
       caller,
@@ -104,26 +102,24 @@ describe('the leader of a cluster with an ID', () => {
     ['remove', (changes, caller) => changes.remove(caller, 'n2')],
   ])('does not %s a server for a caller who loses access meanwhile', async (_, change) => {
     const { replica } = harness;
-    replica.changeConfiguration({
+    commitChange(harness, {
       type: 'addNonvoter',
       id: 'n2',
       address: 'host:2',
       isStaging: true,
     });
-    harness.settle();
-    const { lastIndex } = replica.status();
+    const { configurationIndex } = replica.status();
     const caller = { ...internal };
     const found = { speaksMokv: true, clusterId: undefined, clusterVersion: 2 };
     const changed = change(membershipThatFinds(found), caller);
     Object.assign(caller, withdrawn);
     await expect(changed).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
-    expect(replica.status().lastIndex).toBe(lastIndex);
+    expect(replica.status().configurationIndex).toBe(configurationIndex);
   });
 
   it('aborts the promotion of a new node that has stopped', async () => {
     const { replica } = harness;
-    replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
-    harness.settle();
+    commitChange(harness, { type: 'addNonvoter', id: 'n2', address: 'host:2' });
     const stopped = { name: 'n2', status: 'failed', tags: new Map([['memory', 'new']]) };
     const membership = new MemberChanges(
       replica,
@@ -136,8 +132,7 @@ describe('the leader of a cluster with an ID', () => {
   });
 
   it('explains how to remove the only voter', async () => {
-    harness.replica.changeConfiguration({ type: 'addNonvoter', id: 'n2', address: 'host:2' });
-    harness.settle();
+    commitChange(harness, { type: 'addNonvoter', id: 'n2', address: 'host:2' });
     await expect(
       new MemberChanges(harness.replica, () => Promise.reject()).remove(internal, 'n1'),
     ).rejects.toMatchObject({
@@ -222,32 +217,31 @@ it('a leader rejects the second of two concurrent removals that are only safe al
   expect(harness.replica.isMember('n4')).toBe(true);
 });
 
-it('a leader does not pretend to demote a node that still asks to vote', async () => {
+it('a leader of a cluster without an ID does not pretend to demote a node that asks to vote', async () => {
   const harness = leaderWithEmptyNode(['n1']);
-  harness.replica.changeConfiguration({
+  commitChange(harness, {
     type: 'addNonvoter',
     id: 'n2',
     address: 'n2:1',
     isStaging: true,
   });
-  harness.settle();
   const members = () => [poolMember('n2', { join: 'token' })];
   const membership = new MemberChanges(harness.replica, () => Promise.reject(), members);
   await expect(membership.demote(internal, 'n2')).rejects.toThrow('n2 is still joining');
 });
 
-it('a leader demotes a wiped voter that went down while it asked to join', async () => {
+it('a leader of a cluster with an ID demotes a wiped voter that asks to join', async () => {
   const n2 = {
     id: 'n2',
     address: 'n2:1',
     suffrage: 'nonvoter',
-    directoryId: 'old',
     isStaging: true,
   };
   const status = leaderStatus('n1', ['n1']);
   const changes: unknown[] = [];
   const replica = {
     settings: status,
+    clusterId: other,
     status: () => ({
       ...status,
       configuration: { servers: [...status.configuration.servers, n2] },
@@ -255,10 +249,18 @@ it('a leader demotes a wiped voter that went down while it asked to join', async
     changeConfiguration: (change: unknown) => changes.push(change) && { type: 'proposed' },
     awaitApplied: (_: unknown, done: () => void) => done(),
   } as unknown as ReplicaHarness['replica'];
-  const members = () => [poolMember('n2', { join: 'token' }, 'failed')];
+  const members = () => [poolMember('n2', { join: 'token' })];
   await new MemberChanges(replica, () => Promise.reject(), members).demote(internal, 'n2');
   expect(changes).toEqual([{ type: 'demoteVoter', id: 'n2' }]);
 });
+
+/** The first attempt starts the test of the voters' disks. */
+function commitChange(harness: ReplicaHarness, change: ConfigurationChange): void {
+  for (const type of ['quorumMissing', 'proposed']) {
+    expect(harness.replica.changeConfiguration(change)).toMatchObject({ type });
+    harness.settle();
+  }
+}
 
 /** Returns a leader whose peers have all responded. n2 started with an empty disk, so it rejects every request. */
 function leaderWithEmptyNode(voters: string[]): ReplicaHarness {

@@ -3,13 +3,8 @@ import { promisify } from 'node:util';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { absentMember, notLeaderError } from '../../shared/cluster/leader-errors.ts';
-import {
-  okToStop,
-  onlyVoterHint,
-  type Quorum,
-  quorumOf,
-  type StopVerdict,
-} from '../../shared/cluster/member-state.ts';
+import { majorityOf } from '../../shared/cluster/majority.ts';
+import { okToStop, onlyVoterHint, type StopVerdict } from '../../shared/cluster/member-state.ts';
 import { checkNodeName } from '../../shared/cluster/names.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import { parseHostPort } from '../../shared/net/host-port.ts';
@@ -18,15 +13,14 @@ import { quoted } from '../../shared/text/quoted.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { gossipTags } from '../gossip/tags.ts';
 import {
-  isVoter,
+  isOnlyVoter,
   type Server,
   type ServerId,
   serverOf,
-  votersOf,
 } from '../raft/membership/configuration.ts';
 import { recordsOtherDirectory } from '../raft/membership/directory.ts';
-import { type ConfigurationChange, configurationAfter } from '../raft/membership/membership.ts';
-import type { Proposed, RaftRejection } from '../raft/output.ts';
+import type { ConfigurationChange, ServerChange } from '../raft/membership/membership.ts';
+import type { ChangeRejection, Proposed } from '../raft/output.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { voterStates } from '../raft/voter-health.ts';
 import { toRejectionError } from '../replica/proposals.ts';
@@ -41,14 +35,15 @@ import { PendingVoters } from './pending-voters.ts';
 /** Timeouts that involve round trips between nodes scale with the election timeout. */
 const limits = {
   probeMs: 200,
-  /** How long a membership change waits for the previous change, or a new leader's first entry, to commit. */
+  retryMs: 20,
+  /** How long a membership change waits for earlier entries to commit, and for the new voters to store one. */
   pendingChangeMs: 10_000,
   /** Timeout for a new member to receive the snapshot and the log. */
   catchUpMs: 60_000,
   /** How long the target of a leadership transfer has to win its election. Slow disks can delay this considerably. */
   transferMs: 60_000,
-  /** How long a new leader waits for its first heartbeat responses. */
-  firstResponsesMs: 1000,
+  /** How long a change waits for voters that don't respond, as happens briefly on a new leader. */
+  absentMs: 1000,
 } as const;
 
 type Address = Pick<NewMember, 'id' | 'address'>;
@@ -111,7 +106,8 @@ export class MemberChanges implements ClusterMembership {
     actor.reauthorize();
     if (added !== undefined) this.#rejectIncompatible(added);
     const answer = this.#replica.changeConfiguration(change);
-    if (answer.type === 'changeInProgress') return false;
+    if (isTemporary(answer)) return false;
+    if (answer.type !== 'proposed') throw toRejectionError(answer);
     await this.#awaitApplied(answer);
     return true;
   }
@@ -133,7 +129,7 @@ export class MemberChanges implements ClusterMembership {
 
   async demote(actor: Actor, id: ServerId): Promise<void> {
     this.#rejectIfJoining(this.#server(id));
-    await this.#rejectQuorumLoss(this.#server(id));
+    this.#rejectIfOnlyVoter(id);
     const wasInvited = await this.#cancelPromotion(actor, id);
     const { suffrage, isStaging } = this.#server(id);
     if (wasInvited && suffrage !== 'voter' && !isStaging) return;
@@ -145,14 +141,17 @@ export class MemberChanges implements ClusterMembership {
    * redirects the caller to the new leader for the removal.
    */
   async remove(actor: Actor, id: ServerId, isExpulsion = false): Promise<void> {
-    await this.#rejectQuorumLoss(this.#server(id));
+    this.#server(id);
+    this.#rejectIfOnlyVoter(id);
+    const change = { type: 'removeServer', id, isExpulsion } as const;
     const { leader, configuration } = this.#requireLeader();
-    if (leader?.id === id && votersOf(configuration).length > 1) {
+    if (leader?.id === id) {
+      await this.#retryChange(change, () => this.#replica.checkChange(change));
       const successor = await this.transferLeadership(actor, undefined);
       throw notLeaderError(serverOf(configuration, successor));
     }
     if (isExpulsion) await this.#cancelPromotion(actor, id);
-    await this.#change(actor, { type: 'removeServer', id, isExpulsion });
+    await this.#change(actor, change);
   }
 
   async transferLeadership(
@@ -195,11 +194,11 @@ export class MemberChanges implements ClusterMembership {
     return mayBeListed && (await this.pendingVoters.remove(actor, id));
   }
 
-  /** The planner would undo the demotion of a node that still asks to vote. A former voter that is down does not. */
-  #rejectIfJoining({ id, isStaging, directoryId }: Server): void {
+  /** In a cluster without an ID, the planner would undo the demotion of a node that still asks to vote. */
+  #rejectIfJoining({ id, isStaging }: Server): void {
     const member = this.#gossipMembers().find(({ name }) => name === id);
     if (!isStaging || !member?.tags.has(gossipTags.join)) return;
-    if (member.status !== 'alive' && directoryId !== undefined) return;
+    if (this.#replica.clusterId !== undefined) return;
     throw new MokvError('INVALID_ARGUMENT', `${id} is still joining, and asks to be a voter`, {
       hint: `restart ${id} with non-voter: true, or demote it once it votes`,
     });
@@ -239,20 +238,35 @@ export class MemberChanges implements ClusterMembership {
       throw replacedDirectoryError(member);
   }
 
-  /** Waits for any pending change, proposes `change` if it is still safe, and resolves once it is applied. */
-  async #change(actor: Actor, change: ConfigurationChange, check = (): void => {}): Promise<void> {
-    const answer = await poll(this.#scaleTimeout(limits.pendingChangeMs), () => {
+  /** Proposes `change` as soon as Raft accepts it, if `check` still passes, and resolves once it is applied. */
+  async #change(actor: Actor, change: ServerChange, check = (): void => {}): Promise<void> {
+    const answer = await this.#retryChange(change, () => {
       actor.reauthorize();
       check();
-      this.#checkQuorumAfter(change);
-      const attempt = this.#replica.changeConfiguration(change);
-      return attempt.type === 'changeInProgress' ? undefined : attempt;
+      return this.#replica.changeConfiguration(change);
     });
-    await this.#awaitApplied(answer ?? { type: 'changeInProgress' });
+    await this.#awaitApplied(answer);
   }
 
-  async #awaitApplied(answer: Proposed | RaftRejection): Promise<void> {
-    if (answer.type !== 'proposed') throw toRejectionError(answer);
+  /** Repeats `attempt` while another change is pending, or the new voters are being tested (raft/membership/gate.ts). */
+  async #retryChange<Accepted extends Proposed | undefined>(
+    change: ServerChange,
+    attempt: () => Accepted | ChangeRejection,
+  ): Promise<Accepted> {
+    const deadline = performance.now() + this.#scaleTimeout(limits.pendingChangeMs);
+    let presentAt = performance.now();
+    for (;;) {
+      const answer = attempt();
+      if (answer === undefined || answer.type === 'proposed') return answer as Accepted;
+      const now = performance.now();
+      if (answer.type !== 'quorumMissing' || answer.cause !== 'absent') presentAt = now;
+      const isOver = now > Math.min(deadline, presentAt + this.#scaleTimeout(limits.absentMs));
+      if (isOver || !isTemporary(answer)) throw changeError(change, answer);
+      await delay(limits.retryMs);
+    }
+  }
+
+  async #awaitApplied(answer: Proposed): Promise<void> {
     await promisify(this.#replica.awaitApplied).call(this.#replica, answer);
   }
 
@@ -312,44 +326,37 @@ export class MemberChanges implements ClusterMembership {
     });
   }
 
-  /** Rejects removing or demoting a voter if the remaining voters could not form a quorum. */
-  async #rejectQuorumLoss({ id, suffrage }: Server): Promise<void> {
-    if (suffrage !== 'voter') return;
-    const remaining = (): Quorum => quorumOf(voterStates(this.#requireLeader(), id));
-    const hasQuorum = (): true | undefined => remaining().failureTolerance >= 0 || undefined;
-    if (await poll(this.#scaleTimeout(limits.firstResponsesMs), hasQuorum)) return;
-    throw quorumLossError(id, remaining(), this.#requireLeader().peers);
-  }
-
-  /** Another change, or a failure, may have come in between since the call was checked. */
-  #checkQuorumAfter(change: ConfigurationChange): void {
-    const status = this.#requireLeader();
-    const { configuration, configurationIndex, commitIndex, peers } = status;
-    const after = configurationAfter(configuration, change);
-    if (configurationIndex > commitIndex || after.type !== 'changed' || !('id' in change)) return;
-    const isPromotion = isVoter(after.configuration, change.id);
-    if (isPromotion === isVoter(configuration, change.id)) return;
-    const quorum = quorumOf(voterStates({ ...status, configuration: after.configuration }));
-    if (quorum.failureTolerance >= 0) return;
-    throw isPromotion ? stoppedMemberError(change.id) : quorumLossError(change.id, quorum, peers);
+  #rejectIfOnlyVoter(id: ServerId): void {
+    const { configuration, peers } = this.#requireLeader();
+    if (!isOnlyVoter(configuration, id)) return;
+    const message = `the cluster would lose quorum without ${id}: it is the only voter`;
+    throw new MokvError('CONDITION_FAILED', message, { hint: onlyVoterHint(id, peers) });
   }
 }
 
-/** Voters that cannot vote yet, because they started with an empty disk or at a new address, are not counted. */
-function quorumLossError(
-  id: ServerId,
-  { voters, voting, needed }: Quorum,
-  peers: readonly PeerStatus[],
-): MokvError {
-  const arithmetic =
-    voters === 0
-      ? 'it is the only voter'
-      : `${voting} of ${voters} remaining voters can vote, but a quorum needs ${needed}`;
-  const hint =
-    voters === 0
-      ? onlyVoterHint(id, peers)
-      : 'bring an unavailable voter back online, or add a new voter first';
-  const message = `the cluster would lose quorum without ${id}: ${arithmetic}`;
+function isTemporary(
+  answer: Proposed | ChangeRejection,
+): answer is Extract<ChangeRejection, { type: 'changeInProgress' | 'quorumMissing' }> {
+  return answer.type === 'changeInProgress' || answer.type === 'quorumMissing';
+}
+
+function changeError({ type, id }: ServerChange, rejection: ChangeRejection): MokvError {
+  if (rejection.type !== 'quorumMissing') return toRejectionError(rejection);
+  const { cause, voters, missing } = rejection;
+  const isLeaving = type === 'removeServer' || type === 'demoteVoter';
+  if (type === 'addVoter' && cause === 'absent' && missing.includes(id))
+    return stoppedMemberError(id);
+  const [facts, hint] =
+    cause === 'absent'
+      ? [
+          `${voters.length - missing.length} of ${voters.length} ${isLeaving ? 'remaining ' : ''}voters can vote, but a quorum needs ${majorityOf(voters.length)}`,
+          'bring an unavailable voter back online, or add a new voter first',
+        ]
+      : [
+          `${missing.join(', ')} did not store a test entry in time`,
+          "nothing was changed; 'mokv doctor' shows whether a disk hangs or a node is still catching up",
+        ];
+  const message = `the cluster would lose quorum ${isLeaving ? 'without' : 'with'} ${id}: ${facts}`;
   return new MokvError('CONDITION_FAILED', message, { hint });
 }
 

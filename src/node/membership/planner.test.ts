@@ -47,7 +47,6 @@ describe('a node outside the configuration', () => {
       { servers, members: asks, status: expelled, invited: ['n2'] },
       'add n2',
     ],
-    ['waits for a quorum', { servers, members: asks, peers: { n3: down } }, undefined],
     [
       'waits for other changes',
       { servers, members: asks, status: { acceptsChange: false } },
@@ -75,7 +74,12 @@ describe('a non-voter', () => {
   const servers = nonVoter;
   cases([
     ['stays one', { servers, members: [node('n2')] }, undefined],
-    ['is meant to vote once it asks', { servers, members: asks }, 'stage n2^'],
+    ['stays one after losing its disk', { servers, members: asks }, 'acknowledge n2'],
+    [
+      'is meant to vote if it asks while mökv may be a member',
+      { servers, members: asks, status: { cluster: undefined } },
+      'stage n2^',
+    ],
     ['that asks to be one is acknowledged', { servers, members: asksNotToVote }, 'acknowledge n2'],
   ]);
 });
@@ -95,11 +99,6 @@ describe('a voter', () => {
       undefined,
     ],
     ['may ask to be a non-voter', { members: asksNotToVote }, 'readd n2'],
-    [
-      'stays if the others are no quorum',
-      { peers: { ...blank, n3: down }, status: unrecorded },
-      undefined,
-    ],
     ['that failed stays', { members: [node('n2', {}, 'failed')] }, undefined],
     ['that is about to leave stays', { members: [node('n2', {}, 'leaving')] }, undefined],
     ['that left is removed', { members: [node('n2', {}, 'left')] }, 'remove n2'],

@@ -10,8 +10,7 @@ import {
   serverOf,
   votersOf,
 } from '../raft/membership/configuration.ts';
-import { type ConfigurationChange, configurationAfter } from '../raft/membership/membership.ts';
-import { hasQuorum } from '../raft/membership/quorum.ts';
+import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { memberState } from '../raft/voter-health.ts';
 import { findDeadServer } from './dead-server.ts';
@@ -74,10 +73,7 @@ interface Plan extends ClusterView {
  */
 export function nextStep(view: ClusterView, isDue: (step: Step) => boolean): Step | undefined {
   if (!view.status.acceptsChange) return undefined;
-  for (const step of wantedSteps({ ...view, requests: joinRequests(view.members) })) {
-    if (isDue(step) && (!('change' in step) || canCommit(view.status, step.change))) return step;
-  }
-  return undefined;
+  return wantedSteps({ ...view, requests: joinRequests(view.members) }).find(isDue);
 }
 
 function* wantedSteps(plan: Plan): Generator<Step> {
@@ -144,16 +140,20 @@ function* voterRequestSteps(plan: Plan, id: ServerId, request: JoinRequest): Gen
     yield onceVerified(plan, address, { type: 'readd', id, change });
 }
 
-/** Records the role that a non-voter asks for. An invited one is already on record. */
+/**
+ * Records that a non-voter asks to remain one. A request to vote must not undo a demotion, so it counts only while Go
+ * mökv, which may drop `isStaging` from the configuration, can be a member.
+ */
 function* nonVoterRequestSteps(plan: Plan, server: Server, request: JoinRequest): Generator<Step> {
   const { id, isStaging } = server;
   const { token, nonVoter, address } = request;
   const isInvited = plan.invited.includes(id);
   const change = { type: 'demoteVoter', id, isStaging: !nonVoter } as const;
-  if (nonVoter ? isStaging : !(isStaging || isInvited))
+  const mayBeDropped = plan.status.cluster === undefined && !isStaging && !isInvited;
+  if (nonVoter ? isStaging : mayBeDropped)
     yield onceVerified(plan, address, { type: 'stage', id, change });
   else if (nonVoter && isInvited) yield { type: 'forget', id };
-  // A staging node keeps asking until it votes, because Go mökv may drop `isStaging` from the configuration.
+  // A staging node keeps asking until it votes.
   else if (!isStaging && address === server.address) yield { type: 'acknowledge', id, token };
 }
 
@@ -202,18 +202,6 @@ function isReadyToVote({ status, members }: Plan, id: ServerId): boolean {
   if (isVoter(status.configuration, id) || status.unrecorded.includes(id)) return false;
   const hasCaughtUp = peer?.isResponsive === true && peer.matchIndex >= status.configurationIndex;
   return hasCaughtUp && memberState(status, id) === 'healthy';
-}
-
-/**
- * Whether a quorum would acknowledge the change. It takes effect even if none does, and then blocks every other change,
- * including the one that would restore the quorum.
- */
-function canCommit(status: RaftStatus, change: ConfigurationChange): boolean {
-  const after = configurationAfter(status.configuration, change);
-  return hasQuorum(
-    after.type === 'changed' ? after.configuration : status.configuration,
-    (id) => id === status.leader?.id || peerOf(status, id)?.isResponsive === true,
-  );
 }
 
 /** Gossip proves nothing, so a node must first show a certificate for its name at the address that it gossips. */

@@ -20,6 +20,8 @@ const severities = {
   behind: 'warning',
   'contents-differ': 'critical',
   'damaged-file': 'critical',
+  'commit-missing': 'critical',
+  'only-copy': 'critical',
   'file-hangs': 'warning',
   'log-not-written': 'warning',
   'mended-file': 'warning',
@@ -43,9 +45,10 @@ const supersededBy: Partial<Record<AlarmKind, AlarmKind>> = {
 
 /**
  * How long a cause must last before `pollAlarms` raises its alarm. Lag includes any time without a leader, so after an
- * outage every node, even the new leader, is behind until it has applied the first entry of the term.
+ * outage every node, even the new leader, is behind until it has applied the first entry of the term. In any
+ * election, a follower may lack the last commits.
  */
-const raiseDelaysMs: Partial<Record<AlarmKind, number>> = { behind: 2000 };
+const raiseDelaysMs: Partial<Record<AlarmKind, number>> = { behind: 2000, 'commit-missing': 5000 };
 
 export interface Alarm {
   readonly kind: AlarmKind;

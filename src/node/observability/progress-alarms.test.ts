@@ -25,6 +25,14 @@ it('logs a flapping alarm once, and leaves other alarms alone', () => {
   expect(log.lines.slice(1).map(({ message }) => message)).toEqual(['alarm raised', 'alarm ended']);
 });
 
+it('reports a missing commit only while it prevents an election', () => {
+  const lagging = { ...leaderStatus('n1', ['n1', 'n2']), missingCommit: 12 };
+  expect(diagnose(lagging)).toEqual([]);
+  expect(diagnose({ ...lagging, leader: undefined })).toMatchObject([
+    { kind: 'commit-missing', message: expect.stringContaining('entry 12 was committed') },
+  ]);
+});
+
 it.each([
   ['leader', 'behind: it has not applied what was committed 20 s ago'],
   ['follower', 'behind the leader: it has not applied what was committed 20 s ago'],

@@ -15,7 +15,7 @@ const limits = {
 } as const;
 
 /**
- * Returns the alarms for slow disks and stalled replication. Each problem is reported only by the node that observes
+ * Returns the alarms for slow disks, stalled replication and lost entries. Each problem is reported only by the node that observes
  * it. Unreachable peers and leader loss are reported elsewhere.
  */
 export function diagnose(status: RaftStatus): Alarm[] {
@@ -27,6 +27,7 @@ export function diagnose(status: RaftStatus): Alarm[] {
     remedy: "if 'mokv doctor' shows no other cause, check the node's CPU and network",
   };
   return [
+    ...rollbackAlarms(status),
     ...commitAlarms(status),
     ...disk,
     ...linkAlarms(status),
@@ -38,6 +39,21 @@ export function diagnose(status: RaftStatus): Alarm[] {
 export function lagText({ lagMs }: NodeFreshness): string {
   if (lagMs === undefined) return 'it has not applied what the leader has committed';
   return `it has not applied what was committed ${seconds(lagMs)} ago`;
+}
+
+function rollbackAlarms({ holdsLostEntries, missingCommit, leader }: RaftStatus): Alarm[] {
+  if (holdsLostEntries) {
+    const message =
+      'it may hold the only copy of acknowledged writes, and no longer follows the leader, which lacks them: other members went back to earlier disks';
+    const remedy =
+      "do not remove or wipe this node yet: stop it, run 'mokv data save FILE' there, and write the lost keys back from FILE; then rebuild the node";
+    return [{ kind: 'only-copy', message, remedy }];
+  }
+  if (missingCommit === undefined || leader !== undefined) return [];
+  const message = `entry ${missingCommit} was committed, but is missing here, so only a node that has it can become leader`;
+  const remedy =
+    "start the last leader, or any member that was up to date; if they are all lost, 'mokv data recover' continues without the missing writes";
+  return [{ kind: 'commit-missing', message, remedy }];
 }
 
 function diskAlarms({ disk: { writingMs, lastWriteMs, isSlow } }: RaftStatus): Alarm[] {

@@ -6,6 +6,7 @@ import type { AppendEntries } from './messages.ts';
 import { isUnfit } from './ranking.ts';
 import { buildRejection, responseEnvelope } from './responses.ts';
 import { followLeader, resetElectionTimer } from './role.ts';
+import { hearCommit } from './rollback.ts';
 import type { Leadership, RaftState } from './state.ts';
 import { followLeaderTimeout } from './timeouts.ts';
 import { recentCandidates } from './vote.ts';
@@ -63,6 +64,7 @@ export function onAppendEntries(state: RaftState, request: AppendEntries): void 
 function onHeartbeat(state: RaftState, request: AppendEntries) {
   const { persistence, commitIndex, appliedIndex, restore, conditions, now } = state;
   state.lag.recordCommit(request.commitBound ?? commitIndex, now);
+  hearCommit(state, request.committed);
   state.paceMs = request.paceMs ?? 0;
   state.priorityHandovers = request.priorityHandovers ?? 0;
   const { writingMs, lastWriteMs } = persistence.writeTimes(now);
@@ -82,15 +84,13 @@ function onHeartbeat(state: RaftState, request: AppendEntries) {
 /**
  * Whether the logs match at prevLogIndex, and therefore everywhere before it (log matching, §5.3).
  */
-function matches({ log, commitIndex }: RaftState, request: AppendEntries): boolean {
+function matches({ log }: RaftState, request: AppendEntries): boolean {
   const { prevLogIndex, prevLogTerm } = request;
   if (prevLogIndex > log.lastIndex) return false;
   const term = log.termAt(prevLogIndex);
   // An undefined term means that the entry was compacted. It must match, because only committed entries are compacted
   // and every leader has all committed entries (invariant I4 in simulator.md).
-  if (term === undefined || term === prevLogTerm) return true;
-  invariant(prevLogIndex > commitIndex, `the leader is missing committed entry ${prevLogIndex}`);
-  return false;
+  return term === undefined || term === prevLogTerm;
 }
 
 /** Truncates only on conflict: a delayed request must not remove entries that a newer request appended. */

@@ -18,6 +18,7 @@ import type { WriteSequence } from './persistence.ts';
 import { failForwardedReads } from './read-index.ts';
 import { syncPeers } from './replication.ts';
 import { becomeFollower, stepDown } from './role.ts';
+import { holdsLostEntries, isMissingCommit } from './rollback.ts';
 import {
   type Candidate,
   clusterInLog,
@@ -88,7 +89,7 @@ function resendVoteRequests(state: RaftState, votes: VoteTally): void {
 
 /**
  * Whether this node may campaign. It may not if it started with an empty disk, or was relocated, removed or demoted
- * (raft-wire §6).
+ * (raft-wire §6), or if it lacks a commit that it has heard of, or holds ones that the cluster has lost (rollback.ts).
  *
  * The exception is a node whose removal is not yet known to be committed. It may hold the only copy of that entry, and
  * no node with a shorter log can win its vote until it becomes leader and commits the entry (Raft thesis §4.2.2).
@@ -97,7 +98,8 @@ function resendVoteRequests(state: RaftState, votes: VoteTally): void {
  */
 export function mayCampaign(state: RaftState): boolean {
   const { writingMs } = state.persistence.writeTimes(state.now);
-  const isEligible = mayVote(state) && !state.isRetiring;
+  const isEligible =
+    mayVote(state) && !state.isRetiring && !isMissingCommit(state) && !holdsLostEntries(state);
   return isEligible && mayLead(state) && writingMs < state.settings.electionTimeoutMs;
 }
 
@@ -286,6 +288,7 @@ function becomeLeader(state: RaftState): void {
     versionIndex: log.lastIndex + 1,
     hasCommands: log.firstIndex > 1 || log.some(({ type }) => type === entryTypes.command),
     transfer: undefined,
+    gate: { index: 0, freshAt: state.now, askedFor: new Set() },
   };
   state.role = leadership;
   state.isReportedRemoved = false;

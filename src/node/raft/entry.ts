@@ -28,6 +28,9 @@ export interface Entry {
   readonly appendedAt: Uint8Array;
 }
 
+/** Identifies an entry, and with it the whole log up to that entry (Raft paper §5.3). */
+export type LogPosition = Pick<Entry, 'index' | 'term'>;
+
 /** Describes a snapshot, which replaces every entry up to and including `index`. */
 export interface SnapshotMeta {
   readonly index: number;

@@ -85,6 +85,7 @@ function sendHeartbeat(state: RaftState, leadership: Leadership, peer: Progress)
     leaderCommit: 0,
     heartbeat: true,
     commitBound: commitBound(state, leadership),
+    committed: { index: state.commitIndex, term: state.log.termAt(state.commitIndex) ?? 0 },
     paceMs: state.paceMs,
     priorityHandovers: state.priorityHandovers || undefined,
     toDirectory: isOther ? committedDirectory(state, peer.id) : undefined,

@@ -70,6 +70,7 @@ export function initialState(options: RaftOptions): RaftState {
     leaderContactAt: undefined,
     lastLeader: undefined,
     commitIndex: Math.max(snapshotIndex, commitIndex),
+    heardCommitSavedAt: Number.NEGATIVE_INFINITY,
     applyingIndex: snapshotIndex,
     appliedIndex: snapshotIndex,
     lag: new Lag(),

@@ -1,4 +1,4 @@
-import type { Entry, SnapshotMeta } from './entry.ts';
+import type { Entry, LogPosition, SnapshotMeta } from './entry.ts';
 import type { ServerId } from './membership/configuration.ts';
 
 /**
@@ -68,6 +68,8 @@ export interface AppendEntries extends Envelope {
    * never to commit entries (freshness.ts).
    */
   readonly commitBound?: number | undefined;
+  /** mokv heartbeats only: the last entry that the leader knows to be committed. It only restricts votes (rollback.ts). */
+  readonly committed?: LogPosition | undefined;
   /**
    * The disk write latency of the fastest majority of voters. Followers use it as a baseline to decide whether they are
    * lagging. Set only in heartbeats from mokv leaders.

@@ -116,6 +116,17 @@ export type RaftRejection =
   | { readonly type: 'changeInProgress' }
   | { readonly type: 'invalidChange'; readonly reason: string };
 
+/** A configuration change might not commit, because too few of the voters that it results in are ready. */
+export interface QuorumMissing {
+  readonly type: 'quorumMissing';
+  /** Whether the missing voters cannot vote at all, or have yet to store the leader's test entry. */
+  readonly cause: 'absent' | 'behind';
+  readonly voters: readonly ServerId[];
+  readonly missing: readonly ServerId[];
+}
+
+export type ChangeRejection = RaftRejection | QuorumMissing;
+
 export type TransferResult =
   RaftRejection | { readonly type: 'transferring'; readonly target: ServerId };
 

@@ -1,6 +1,6 @@
 import type { ClusterIdentity } from '../../shared/cluster/cluster-identity.ts';
 import { invariant } from '../../shared/invariant.ts';
-import type { Entry, SnapshotMeta } from './entry.ts';
+import type { Entry, LogPosition, SnapshotMeta } from './entry.ts';
 import type { Log } from './log.ts';
 
 const limits = {
@@ -26,6 +26,8 @@ export type WriteSequence = number;
  */
 export class Persistence {
   readonly log: Log;
+  /** The newest commit in any heartbeat. The hard state has it only if the log stays behind (rollback.ts). */
+  heardCommit: LogPosition | undefined;
   #hardState: HardState;
   #hardStateSequence: WriteSequence = 0;
   #clearBlankSequence: WriteSequence = 0;
@@ -41,6 +43,7 @@ export class Persistence {
   constructor(hardState: HardState, log: Log) {
     this.#hardState = startsBlank(hardState) ? { ...hardState, blank: true } : hardState;
     this.log = log;
+    this.heardCommit = hardState.heardCommit;
     this.#durableIndex = log.lastIndex;
     this.#submittedIndex = log.lastIndex;
   }
@@ -142,7 +145,18 @@ export class Persistence {
    * is also stored in the log or snapshot.
    */
   setCluster(cluster: ClusterIdentity): void {
-    this.#hardState = { ...this.#hardState, cluster };
+    // What the node knows about another cluster's commits says nothing about this one's.
+    if (cluster.id !== this.#hardState.cluster?.id) {
+      const { heardCommit: _, holdsLostEntries: __, ...hardState } = this.#hardState;
+      this.#hardState = hardState;
+      this.heardCommit = undefined;
+    }
+    this.record({ cluster });
+  }
+
+  /** Adds facts to the hard state for which no message has to wait. */
+  record(facts: Pick<HardState, 'cluster' | 'heardCommit' | 'holdsLostEntries'>): void {
+    this.#hardState = { ...this.#hardState, ...facts };
     this.#pending.hardState = this.#hardState;
   }
 
@@ -258,6 +272,10 @@ export interface HardState {
    * bootstrapped the cluster alone.
    */
   readonly cluster?: ClusterIdentity;
+  /** A commit that the log did not reach when this node heard of it (rollback.ts). */
+  readonly heardCommit?: LogPosition;
+  /** Set once a leader has turned out to lack entries that are committed on this node (rollback.ts). */
+  readonly holdsLostEntries?: true;
 }
 
 /** Whether a node that starts from this hard state is blank (membership/blank.ts). */

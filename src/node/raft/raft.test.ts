@@ -144,11 +144,13 @@ describe('Raft', () => {
     );
   });
 
-  it('stops when a leader is missing committed entries', () => {
+  it('keeps the committed entries that a leader lacks', () => {
     const raft = raftOf(durableOf(voters('a', 'b', 'c')));
     raft.step(append({ leaderCommit: 2 }), 10);
     const other = append({ term: 3, entries: [command(2, 3, 'y')] });
-    expect(() => raft.step(other, 10)).toThrow('entry 2 is committed');
+    raft.step(other, 10);
+    expect(raft.status(10)).toMatchObject({ holdsLostEntries: true, leader: undefined });
+    expect(raft.termAt(2)).toBe(2);
   });
 
   it('commits no more than a request proves', () => {

@@ -11,25 +11,27 @@ import {
   reclaimLogSpace,
 } from './compaction.ts';
 import { leaderDisconnected, onWritten, tickElection } from './election.ts';
-import { type Entry, entryTypes, noBytes, type SnapshotMeta } from './entry.ts';
+import { type Entry, entryTypes, type SnapshotMeta } from './entry.ts';
 import { isTooSlowForReads } from './freshness.ts';
 import { heartbeatSpares } from './heartbeat.ts';
 import { initialState, type RaftOptions } from './initial-state.ts';
 import { advanceLeader, tickLeader } from './leader.ts';
 import { bootstrap } from './membership/bootstrap.ts';
-import { appendConfiguration, mayChangeConfiguration } from './membership/change-configuration.ts';
-import { isRaisingVersion } from './membership/cluster.ts';
+import { changeConfiguration, checkChange } from './membership/change-configuration.ts';
 import type { Configuration, ServerId } from './membership/configuration.ts';
-import { checkReplaced, withDirectoryRecorded } from './membership/directory.ts';
-import {
-  type ConfigurationChange,
-  configurationAfter,
-  type IndexedConfiguration,
-} from './membership/membership.ts';
+import { checkReplaced } from './membership/directory.ts';
+import type { ConfigurationChange, IndexedConfiguration } from './membership/membership.ts';
 import { changeAddress, onAddressProbed, type ProbeResult } from './membership/relocation.ts';
-import { expulsion, removedMembersAt } from './membership/removed-members.ts';
+import { removedMembersAt } from './membership/removed-members.ts';
 import type { InstallSnapshot, RaftMessage } from './messages.ts';
-import type { Leader, Output, Proposed, RaftRejection, TransferResult } from './output.ts';
+import type {
+  ChangeRejection,
+  Leader,
+  Output,
+  Proposed,
+  RaftRejection,
+  TransferResult,
+} from './output.ts';
 import type { Write } from './persistence.ts';
 import {
   expireForwardedReads,
@@ -39,6 +41,7 @@ import {
 } from './read-index.ts';
 import { isSnapshotAwaited, onRequestLost } from './replication.ts';
 import { stepDown } from './role.ts';
+import { saveHeardCommit } from './rollback.ts';
 import type { RaftSettings } from './settings.ts';
 import { onSnapshotTaken } from './snapshot.ts';
 import {
@@ -233,27 +236,19 @@ export class Raft {
     return false;
   }
 
+  /** Returns undefined once the change is known to be able to commit. Until then, repeat the call (membership/gate.ts). */
+  checkChange(change: ConfigurationChange, now: number): ChangeRejection | undefined {
+    advanceClock(this.#state, now);
+    const leadership = writable(this.#state);
+    return leadership.type === 'leader' ? checkChange(this.#state, leadership, change) : leadership;
+  }
+
   /** Proposes a single-server change. Rejected while another change is uncommitted (Raft thesis §4.1). */
   changeConfiguration(change: ConfigurationChange, now: number): Proposed | RaftRejection {
-    const state = this.#state;
-    advanceClock(state, now);
-    const leadership = writable(state);
+    advanceClock(this.#state, now);
+    const leadership = writable(this.#state);
     if (leadership.type !== 'leader') return leadership;
-    if (!mayChangeConfiguration(state, leadership)) return { type: 'changeInProgress' };
-    // Wait for a pending version upgrade, because the caller validates a new server against the committed cluster
-    // version.
-    if (change.type === 'addNonvoter' && isRaisingVersion(state, leadership)) {
-      return { type: 'changeInProgress' };
-    }
-    const after =
-      change.type === 'recordDirectory'
-        ? withDirectoryRecorded(state, leadership, change.id)
-        : configurationAfter(state.membership.configuration, change);
-    if (after.type !== 'changed') return after;
-    const isExpulsion = change.type === 'removeServer' && change.isExpulsion === true;
-    const extensions = isExpulsion ? expulsion : noBytes;
-    const index = appendConfiguration(state, leadership, after.configuration, extensions);
-    return { type: 'proposed', term: state.persistence.term, index };
+    return changeConfiguration(this.#state, leadership, change);
   }
 
   /** Transfers leadership to a voter, by default the best one (ranking.ts). */
@@ -405,6 +400,7 @@ export class Raft {
     const state = this.#state;
     if (state.role.type === 'leader') advanceLeader(state, state.role);
     if (state.role.type === 'follower') forwardReads(state, state.role);
+    saveHeardCommit(state);
     reclaimLogSpace(state);
     this.#announceLeader();
     const restore = takeRestore(state);

@@ -61,6 +61,8 @@ export interface RaftState {
   lastLeader: { readonly address: string; readonly term: number } | undefined;
   /** The highest index that is durable on a quorum, though not necessarily on this node. */
   commitIndex: number;
+  /** When this node last persisted a commit that its log did not reach (rollback.ts). */
+  heardCommitSavedAt: number;
   /** The newest snapshot. The log holds the entries after it. */
   snapshot: SnapshotMeta | undefined;
   /**
@@ -221,6 +223,11 @@ export interface Leadership {
    */
   hasCommands: boolean;
   transfer: Transfer | undefined;
+  /**
+   * The last no-op that tested the voters' disks, when it was last seen uncommitted, and the sets of voters for which it
+   * counts (membership/gate.ts).
+   */
+  readonly gate: { index: number; freshAt: number; readonly askedFor: Set<string> };
 }
 
 export interface LeaderReads {

@@ -11,6 +11,7 @@ import type { Leader, ProgressState, RoleName } from './output.ts';
 import type { WriteTimes } from './persistence.ts';
 import type { Progress } from './progress.ts';
 import { successorIfDrained } from './ranking.ts';
+import { holdsLostEntries, isMissingCommit } from './rollback.ts';
 import { knownCluster, knownLeader, type Leadership, type RaftState } from './state.ts';
 import { hasSlowDisk } from './yield-leadership.ts';
 
@@ -37,6 +38,8 @@ export function buildRaftStatus(state: RaftState, now: number): RaftStatus {
       : { acceptsChange: false, unrecorded: [] }),
     isBlank: isBlank(state),
     isRemoved: isRemovedMember(state),
+    missingCommit: isMissingCommit(state) ? persistence.heardCommit?.index : undefined,
+    holdsLostEntries: holdsLostEntries(state),
     expelled: state.expelled,
     addressToProbe: addressToProbe(state),
     cluster: knownCluster(state),
@@ -182,6 +185,10 @@ export interface RaftStatus extends LocalFreshness {
   readonly isBlank: boolean;
   /** Whether the node has learned that it was removed from the cluster. */
   readonly isRemoved: boolean;
+  /** A commit index that the node has heard of, but that its log does not reach (rollback.ts). */
+  readonly missingCommit?: number | undefined;
+  /** Whether the node has committed entries that the cluster has lost (rollback.ts). */
+  readonly holdsLostEntries?: boolean;
   /** Members that an operator removed. They may join again only when an operator adds them. */
   readonly expelled?: ReadonlySet<ServerId>;
   /**

@@ -28,7 +28,8 @@ import type { Progress } from './progress.ts';
 import { onReadIndex, onReadIndexResponse } from './read-index.ts';
 import { onAppendResponse, onRequestLost, onSnapshotResponse } from './replication.ts';
 import { buildRejection } from './responses.ts';
-import { becomeFollower } from './role.ts';
+import { becomeFollower, stepDown } from './role.ts';
+import { holdsLostEntries, provesLostEntries } from './rollback.ts';
 import { onInstallSnapshot } from './snapshot.ts';
 import type { RaftState } from './state.ts';
 import { onReportedTimeout } from './timeouts.ts';
@@ -86,11 +87,21 @@ export function willReject(state: RaftState, request: InstallSnapshot): boolean 
   return (
     isForeign(state, request) ||
     isFromRemovedMember(state, request) ||
+    holdsLostEntries(state) ||
+    provesLostEntries(state, request) ||
     findVersionError(state, request.snapshot.cluster) !== undefined
   );
 }
 
 function handleRequest(state: RaftState, request: RaftRequest): void {
+  if (!holdsLostEntries(state) && provesLostEntries(state, request)) {
+    state.persistence.record({ holdsLostEntries: true });
+    stepDown(state, `${request.from} leads without entries that are committed here`);
+  }
+  if (holdsLostEntries(state)) {
+    state.outbox.send(buildRejection(state, request));
+    return;
+  }
   switch (request.type) {
     case 'appendEntries':
       onAppendEntries(state, request);

@@ -4,6 +4,7 @@ import { isVoter, type ServerId, serverOf } from './membership/configuration.ts'
 import type { PreVote, PreVoteResponse, RequestVote } from './messages.ts';
 import { buildRejection, responseEnvelope } from './responses.ts';
 import { becomeFollower, resetElectionTimer } from './role.ts';
+import { lacksHeardCommit } from './rollback.ts';
 import { knownLeader, type RaftState } from './state.ts';
 
 /**
@@ -155,7 +156,8 @@ function hasOtherLeader(state: RaftState, { fromAddress }: RequestVote | PreVote
 }
 
 function isUpToDate(state: RaftState, request: RequestVote | PreVote): boolean {
-  return compareLogs(state, request) >= 0;
+  const { lastLogIndex, lastLogTerm } = request;
+  return compareLogs(state, request) >= 0 && !lacksHeardCommit(state, lastLogIndex, lastLogTerm);
 }
 
 /** Returns a positive number if the candidate's log is newer than ours, and 0 if they are equal (Raft paper §5.4.1). */

@@ -12,7 +12,7 @@ import {
 import type { ConfigurationChange, IndexedConfiguration } from '../raft/membership/membership.ts';
 import type { ProbeResult } from '../raft/membership/relocation.ts';
 import type { InstallSnapshot, RaftMessage } from '../raft/messages.ts';
-import type { Leader, Output, Proposed, RaftRejection, TransferResult } from '../raft/output.ts';
+import type { ChangeRejection, Leader, Output, Proposed, TransferResult } from '../raft/output.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { NodeConditions } from '../raft/state.ts';
 import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
@@ -260,9 +260,14 @@ export class Replica {
     this.#raft.addressProbed(address, result, this.#ports.now());
   }
 
-  changeConfiguration(change: ConfigurationChange): Proposed | RaftRejection {
+  checkChange(change: ConfigurationChange): ChangeRejection | undefined {
     this.#wake();
-    return this.#raft.changeConfiguration(change, this.#ports.now());
+    return this.#raft.checkChange(change, this.#ports.now());
+  }
+
+  /** Proposes the change if it passes `checkChange`, which takes more than one attempt. */
+  changeConfiguration(change: ConfigurationChange): Proposed | ChangeRejection {
+    return this.checkChange(change) ?? this.#raft.changeConfiguration(change, this.#ports.now());
   }
 
   /** Whether the log has entries that a joining Go mökv node could not read. */
@@ -506,10 +511,11 @@ export class Replica {
   }
 
   #onApplied(entry: Entry, outcomes: readonly CommandOutcome[], timeMs: number | undefined): void {
+    const startsTerm = entry.term !== this.#appliedTerm;
     this.#appliedTerm = entry.term;
     this.#batcher.onApplied(entry);
     this.#proposals.onApplied(entry.index, entry.term, outcomes);
-    if (entry.type === entryTypes.noop) this.#dropOrphanedStagedKeys();
+    if (startsTerm) this.#dropOrphanedStagedKeys();
     if (entry.type === entryTypes.configuration) {
       const configuration = decodeConfiguration(entry.data);
       this.#unreported = { configuration, configurationIndex: entry.index };

@@ -26,6 +26,7 @@ import type { Storage } from '../../../src/node/storage/storage.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { messageOf } from '../../../src/shared/errors.ts';
 import { byteStringOfText, bytesOf } from '../../../src/shared/keys/byte-string.ts';
+import { until } from '../../support/poll.ts';
 import { bootstrapWrite } from '../../support/raft/raft-disk.ts';
 import { memoryPool } from '../../support/server/memory-pool.ts';
 import { fixedQuota } from '../../support/server/quota.ts';
@@ -237,7 +238,10 @@ async function execute(node: Node, request: ControlRequest): Promise<unknown> {
  * hashicorp/raft does.
  */
 async function remove({ replica }: Node, id: string): Promise<void> {
-  const answer = replica.changeConfiguration({ type: 'removeServer', id });
+  const answer = await until('the voters to store a no-op', () => {
+    const attempt = replica.changeConfiguration({ type: 'removeServer', id });
+    return attempt.type === 'quorumMissing' ? undefined : attempt;
+  });
   if (answer.type !== 'proposed') throw new Error(JSON.stringify(answer));
   const applied = Promise.withResolvers<void>();
   replica.awaitApplied(answer, (error) => {

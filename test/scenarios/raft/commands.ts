@@ -50,6 +50,8 @@ export const commands: Readonly<Record<string, Command>> = {
   crash: (world, id) => world.crash(id as string),
   restart: (world, id) => world.restart(id as string),
   wipe: (world, id) => world.wipe(id as string),
+  'copy-disk': (world, id) => world.copyDisk(id as string),
+  'roll-back': (world, id) => world.rollBack(id as string),
   boot: (world, id, disk) => world.boot(id as string, Number(disk)),
   install: (world, version, ...ids) => {
     for (const id of ids) world.install(id, Number(version));
@@ -74,6 +76,16 @@ export const commands: Readonly<Record<string, Command>> = {
   read(world, id, number) {
     world.run(id as string, (raft, now) => raft.readIndex(Number(number), now));
   },
+  /** Asks the gate whether a change could commit. */
+  check(world, id, type, server) {
+    const change = { type, id: server, address: addressOf(server as string) };
+    const found = world.run(id as string, (raft, now) =>
+      raft.checkChange(change as ConfigurationChange, now),
+    );
+    if (found?.type === 'quorumMissing') world.lines.push(`${found.cause}: ${found.missing}`);
+    else answer(world, found ?? { type: 'passed' });
+  },
+  /** Proposes a change without the gate, as hashicorp/raft does. */
   change(world, id, type, server) {
     const change = { type, id: server, address: addressOf(server as string) };
     answer(
@@ -120,10 +132,12 @@ export const commands: Readonly<Record<string, Command>> = {
       const { hardState, snapshot, entries } = world.disk(id);
       const vote = hardState.votedFor === '' ? '' : ` vote ${hardState.votedFor}`;
       const blank = hardState.blank ? ' blank' : '';
+      const heard = hardState.heardCommit ? ` heard ${hardState.heardCommit.index}` : '';
+      const lost = hardState.holdsLostEntries ? ' holds lost entries' : '';
       const cluster = hardState.cluster === undefined ? '' : ` cluster ${hardState.cluster.id}`;
       const base = snapshot === undefined ? '' : ` snapshot ${snapshot.index}@${snapshot.term}`;
       world.lines.push(
-        `${id} holds term ${hardState.term}${vote}${blank}${cluster}${base} ${entriesText(entries)}`,
+        `${id} holds term ${hardState.term}${vote}${blank}${heard}${lost}${cluster}${base} ${entriesText(entries)}`,
       );
     }
   },

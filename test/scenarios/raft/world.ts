@@ -18,6 +18,7 @@ interface Node {
   disk: RaftDisk;
   /** Every disk that the node has had. The directory ID is the node's name and the disk's position, such as `a1`. */
   readonly disks: RaftDisk[];
+  copy?: object;
   raft: Raft | undefined;
   /** If true, writes stay in flight until the scenario completes them. */
   slow: boolean;
@@ -105,6 +106,19 @@ export class World {
   /** Restarts the node with an empty disk. */
   wipe(id: string): void {
     this.boot(id, this.#node(id).disks.push(new RaftDisk()));
+  }
+
+  /** Keeps a copy of the node's disk, with the same directory ID, for `rollBack`. */
+  copyDisk(id: string): void {
+    const node = this.#node(id);
+    node.copy = structuredClone({ ...node.disk });
+  }
+
+  rollBack(id: string): void {
+    const node = this.#node(id);
+    this.crash(id);
+    Object.assign(node.disk, structuredClone(node.copy));
+    this.restart(id);
   }
 
   /** Restarts the node on one of its disks, counted from 1. */
@@ -348,7 +362,8 @@ function changeMembership(raft: Raft, now: number): boolean {
   const view = { ...noGossip, status: raft.status(now), removeDeadAfterMs: undefined };
   const step = nextStep(view, () => true);
   if (step === undefined || !('change' in step)) return false;
-  return raft.changeConfiguration(step.change, now).type === 'proposed';
+  if (raft.checkChange(step.change, now) === undefined) raft.changeConfiguration(step.change, now);
+  return true;
 }
 
 function sendCommit(raft: Raft): void {

@@ -1,6 +1,7 @@
 import { type Mutant, one } from './mutant.ts';
 
 const planner = 'src/node/membership/planner.ts';
+const gate = 'src/node/raft/membership/gate.ts';
 const handover = 'src/node/raft/handover.ts';
 
 export const membershipMutants: readonly Mutant[] = [
@@ -23,6 +24,22 @@ export const membershipMutants: readonly Mutant[] = [
   one("a follower's hold-version is ignored", 'src/node/raft/responses.ts', {
     '!state.holdsVersion && ': '',
   }),
+  one('a voter that answers heartbeats counts as able to commit, as in 0.6.0', gate, {
+    ' && storedBy(id) >= index': '',
+  }),
+  one("a change waits for the gate's no-op to commit", gate, {
+    'storedBy(id) >= index': 'Math.min(storedBy(id), state.commitIndex) >= index',
+  }),
+  {
+    ...one("a change ignores the leader's own disk", gate, {
+      'storedBy(state.id) < index': 'false',
+    }),
+    scenario: 'gate-own-disk.txt',
+  },
+  {
+    ...one('an old no-op counts as proof', gate, { '      gate.askedFor.clear();': ';' }),
+    scenario: 'gate-hung-disk.txt',
+  },
   one('priorities are ignored', handover, { 'isPreferred(state, best)) {': '!isPreferred) {' }),
   one('a node that asks not to vote is promoted', planner, {
     'const isStaging = !isInvited && !request?.nonVoter;': 'const isStaging = !isInvited;',

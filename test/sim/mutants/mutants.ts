@@ -2,6 +2,7 @@ import { directoryMutants } from './directory-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import { type Mutant, one } from './mutant.ts';
+import { rollbackMutants } from './rollback-mutants.ts';
 import { watchMutants } from './watch-mutants.ts';
 
 const raft = 'src/node/raft';
@@ -31,6 +32,7 @@ export const mutants: readonly Mutant[] = [
   }),
   ...directoryMutants,
   ...membershipMutants,
+  ...rollbackMutants,
   one('a node on a copied disk votes', `${raft}/membership/relocation.ts`, {
     'ownAddresses.has(address) ? undefined': 'ownAddresses.size >= 0 ? undefined',
   }),
@@ -132,7 +134,7 @@ export const mutants: readonly Mutant[] = [
       '({ index }) => index >= log.firstIndex,',
   }),
   one('votes are granted to candidates with outdated logs', `${raft}/vote.ts`, {
-    'return compareLogs(state, request) >= 0;': 'return compareLogs(state, request) > -1e9;',
+    'compareLogs(state, request) >= 0 &&': 'compareLogs(state, request) > -1e9 &&',
   }),
   one('a node votes twice in one term', `${raft}/vote.ts`, {
     "if (votedFor !== '') return votedFor === request.from && votedForAddress === request.fromAddress;":
@@ -192,7 +194,7 @@ export const mutants: readonly Mutant[] = [
       },
     ],
   },
-  one('two configuration changes at a time', `${raft}/raft.ts`, {
+  one('two configuration changes at a time', `${raft}/membership/change-configuration.ts`, {
     'if (!mayChangeConfiguration(state, leadership))': 'if (!mayChangeConfiguration)',
   }),
   one('non-voters count for the commit index', `${raft}/membership/quorum.ts`, {

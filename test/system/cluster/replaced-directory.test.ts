@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { until } from '../../support/poll.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';
 import {
   createGossipCluster,
@@ -94,6 +95,21 @@ describe('a member whose data directory was replaced', () => {
     nodes.push(replica);
     await replica.start();
     await replica.logged(`"suffrage":"nonvoter","directoryId":"${await directoryId()}"}`);
+    expect(await rolesOf(n1)).toMatchObject({ n3: 'non-voter' });
+  });
+
+  it('stays a non-voter if it was demoted', async () => {
+    const [n1, , n3] = nodes as [NodeProcess, NodeProcess, NodeProcess];
+    expect(await n1.run(['member', 'demote', 'n3'])).toMatchObject({ code: 0 });
+    await n3.end('SIGKILL');
+    await rm(join(home, 'n3'), { recursive: true });
+    await n3.start();
+    // A member that is meant to vote has `isStaging` after these fields.
+    await n3.logged(`"suffrage":"nonvoter","directoryId":"${await directoryId()}"}`);
+    await until('the leader to answer its request to join', async () => {
+      const { stdout } = await n1.run(['gossip', 'members', '-j']);
+      return (stdout.includes('"rpc_addr"') && !stdout.includes('"join"')) || undefined;
+    });
     expect(await rolesOf(n1)).toMatchObject({ n3: 'non-voter' });
   });
 

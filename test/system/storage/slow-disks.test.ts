@@ -46,6 +46,20 @@ describe.runIf(canSlowDisks()).concurrent('slow disks', () => {
     context.expect(await run(['set', 'a', '2', ...longTimeout])).toMatchObject({ code: 0 });
   });
 
+  it('prevent a demotion that would need a hung one for the quorum', async (context) => {
+    const { expect } = context;
+    const { nodes, run, leader } = await startCluster(context);
+    const first = await leader();
+    const [hung = '', healthy = ''] = names.filter((name) => name !== first);
+    context.onTestFinished(await slowDisk((nodes.get(hung) as NodeProcess).pid, hangMs));
+    expect(await run(['member', 'demote', healthy])).toMatchObject({
+      code: 4,
+      stderr: expect.stringContaining(`without ${healthy}: ${hung} did not store a test entry`),
+    });
+    expect(await run(['set', 'a', '1'])).toMatchObject({ code: 0 });
+    expect(await run(['member', 'demote', hung])).toMatchObject({ code: 0 });
+  });
+
   it('depose a leader with a hung disk, which falls behind and reports why', async (context) => {
     const { expect } = context;
     const { nodes, run, leader } = await startCluster(context);

@@ -66,7 +66,7 @@ export const command: GroupDeclaration = {
     promote: defineCommand({
       sentence: 'Promote a non-voter to voter once it has caught up.',
       examples: ['mokv member promote n4'],
-      exitCodes: [0, 2, 3, 5, 6, 7],
+      exitCodes: [0, 2, 3, 4, 5, 6, 7],
       arguments: [argument('<name>', 'name of the member')],
       flags: [dryRunFlag],
       timeout: '70s',

@@ -219,6 +219,8 @@ function encodeAppendEntries(request: AppendEntries): Buffer {
     PrevLogTerm: prevLogTerm,
     Term: request.term,
     CommitBound: request.commitBound ?? 0,
+    CommitIndex: request.committed?.index ?? 0,
+    CommitTerm: request.committed?.term ?? 0,
     PaceMs: request.paceMs ?? 0,
     TimeoutMs: request.electionTimeoutMs ?? 0,
     Handovers: request.priorityHandovers ?? 0,
@@ -273,6 +275,9 @@ function decodeAppendEntries(
     leaderCommit,
     heartbeat: entries.length === 0 && prevLogIndex + prevLogTerm + leaderCommit === 0,
     commitBound: record.CommitBound || undefined,
+    committed: record.CommitIndex
+      ? { index: record.CommitIndex, term: record.CommitTerm }
+      : undefined,
     paceMs: record.PaceMs || undefined,
     electionTimeoutMs: record.TimeoutMs || undefined,
     priorityHandovers: record.Handovers || undefined,

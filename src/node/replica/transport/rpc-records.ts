@@ -119,6 +119,8 @@ export const appendEntriesRecord = struct({
    * to date.
    */
   CommitBound: omitEmpty(uint),
+  CommitIndex: omitEmpty(uint),
+  CommitTerm: omitEmpty(uint),
   PaceMs: omitEmpty(uint),
   TimeoutMs: omitEmpty(uint),
   Handovers: omitEmpty(uint),
