@@ -56,7 +56,7 @@ export function isRollback(error: unknown): error is MokvError {
 
 function rollbackError(from: number, to: number): MokvError {
   return new MokvError('NOT_FOUND', `the cluster was rolled back from revision ${from} to ${to}`, {
-    hint: 'its disks went back in time, so the lease ID may belong to someone else; grant a new lease',
+    hint: 'its disks went back in time, so it may reuse the lease ID; only a new lease is safe',
     metadata: { reason: 'rolled-back', revision: `${to}` },
   });
 }
