@@ -25,7 +25,7 @@ stop() {
 # Starts a node in its own process group, so Ctrl-C reaches it only through stop().
 start() {
   set -m
-  node "$example/../dist/mokv.js" serve --config-file "$example/$1" >"$logs/$2.log" 2>&1 &
+  node "$example/../dist/mokv.js" serve --config-file "$example/$1" "${@:3}" >"$logs/$2.log" 2>&1 &
   pids+=("$!")
   set +m
 }
@@ -51,7 +51,8 @@ for name in node1 node2 node3; do
   [ -e ~/.mokv/$name-peer.pem ] || mokv cert peer $name
 done
 
-start config.yaml node1
+# The data is in /tmp, so a reboot may have deleted it. --bootstrap then starts over instead of waiting for it.
+start config.yaml node1 --bootstrap
 start config2.yaml node2
 start config3.yaml node3
 await_ready node1 4000 "${pids[0]}"

@@ -130,12 +130,8 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`--force`',
   ],
   'empty-setting': [
-    'A node creates a cluster while `MOKV_JOIN` or a related setting is empty',
+    'A node creates a cluster while `MOKV_FOUNDERS` or a related setting is empty',
     'Unset it',
-  ],
-  'second-cluster': [
-    'The join settings of a single-node cluster lead to another cluster',
-    'Remove them, or `--set-aside`',
   ],
 };
 

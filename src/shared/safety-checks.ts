@@ -56,7 +56,6 @@ export const safetyChecks = {
   'separate-rotation': 'mistake',
   'outdated-credentials': 'mistake',
   'empty-setting': 'data-loss',
-  'second-cluster': 'data-loss',
 } as const satisfies Record<string, 'wrong-result' | 'data-loss' | 'mistake'>;
 
 export type SafetyCheck = keyof typeof safetyChecks;

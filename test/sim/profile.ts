@@ -116,6 +116,19 @@ export function profileOf(seed: number, minutes: number): Profile {
   return usesEarlySnapshots ? withEarlySnapshots(profile) : profile;
 }
 
+/** Returns the profile of the founding phase, if the seed has several founders. Its workload is light. */
+export function foundingProfileOf(profile: Profile): Profile | undefined {
+  if (!profile.bootstrapAll || profile.voters < 2 || !profile.settings.preVote) return undefined;
+  return {
+    ...profile,
+    nonvoters: 0,
+    removeDeadAfterMs: undefined,
+    clusterVersion: clusterVersions.current,
+    workload: { ...profile.workload, clients: 2, thinkMeanMs: 200 },
+    sessions: { retrying: 0, expiring: false, staleReaders: 0, watchers: 0, bulk: 0, history: 0 },
+  };
+}
+
 /**
  * Makes snapshot installs more likely to happen early. A watch survives an install only if the snapshot includes
  * history and arrives before the node becomes stale.

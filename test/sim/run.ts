@@ -1,7 +1,5 @@
 import type { Configuration } from '../../src/node/raft/membership/configuration.ts';
-import { clusterVersions } from '../../src/shared/cluster/cluster-identity.ts';
 import { InvariantViolation } from '../../src/shared/invariant.ts';
-import { bootstrapWrite } from '../support/raft/raft-disk.ts';
 import { ClusterObserver } from './checkers/cluster-observer.ts';
 import { checkKeys } from './checkers/keys.ts';
 import { diskAllowanceMs } from './checkers/liveness.ts';
@@ -15,17 +13,19 @@ import { HistoryClient } from './clients/history-client.ts';
 import { RetryingClient } from './clients/retrying-client.ts';
 import { StaleReader } from './clients/stale-reader.ts';
 import type { ScheduledFault } from './faults/fault.ts';
+import { loseFounders } from './faults/lost-founders.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { Operator } from './faults/operator.ts';
 import { Outsiders } from './faults/outsiders.ts';
 import { History } from './history.ts';
 import { findFileBefore } from './machine/data-directory.ts';
 import { Machine } from './machine/machine.ts';
+import { startCluster } from './machine/start-cluster.ts';
 import { type MarkName, Marks } from './marks.ts';
 import { Gossip } from './network/gossip.ts';
 import { KnownAddresses } from './network/known-addresses.ts';
 import { Network } from './network/network.ts';
-import { type Profile, scheduleOf } from './profile.ts';
+import { foundingProfileOf, type Profile, scheduleOf } from './profile.ts';
 import { createRng } from './rng.ts';
 import { Scheduler } from './scheduler.ts';
 import { interceptBuiltins } from './system/intercept-builtins.ts';
@@ -80,6 +80,8 @@ export async function run(
   faults: readonly ScheduledFault[] = scheduleOf(profile),
 ): Promise<RunResult> {
   await interceptBuiltins();
+  const founding = await runFounding(profile);
+  if (founding?.violation !== undefined) return founding;
   const simulation = new Simulation(profile);
   let violation: Failure | undefined;
   try {
@@ -95,6 +97,21 @@ export async function run(
     violation = simulation.failureOf(error);
   }
   return simulation.result(violation);
+}
+
+/** The founding phase has a cluster of its own, because the other phases never lose a quorum's disks. */
+async function runFounding(main: Profile): Promise<RunResult | undefined> {
+  const profile = foundingProfileOf(main);
+  if (profile === undefined) return undefined;
+  const simulation = new Simulation(profile);
+  try {
+    await simulation.loseFounders();
+    await simulation.healAndRecover();
+    await simulation.awaitMembership();
+    return simulation.result(undefined);
+  } catch (error) {
+    return simulation.result(simulation.failureOf(error));
+  }
 }
 
 class Simulation {
@@ -148,7 +165,9 @@ class Simulation {
       machineAt: (address) =>
         outsiders.at(address) ?? machines.find((machine) => machine.address === address),
     };
-    this.#bootstrap();
+    for (let number = 0; number < profile.voters + profile.nonvoters; number += 1)
+      this.#newMachine(number >= profile.voters);
+    startCluster(machines, profile);
     const world = this.#world;
     this.#operator = new Operator({
       world,
@@ -171,6 +190,10 @@ class Simulation {
     if (watchers > 0) watch.lags.start();
     const parts = { world, network, watch, machines, outsiders };
     this.#nemesis = new Nemesis({ ...parts, operator: this.#operator, clients: this.#clients });
+  }
+
+  loseFounders(): Promise<void> {
+    return loseFounders(this.#world, this.#machines);
   }
 
   /** The safety phase: no invariant may be violated, whatever happens. */
@@ -345,31 +368,6 @@ class Simulation {
     this.#world.knownAddresses.heal();
     this.#world.gossip.heal();
     for (const machine of this.#machines) machine.heal();
-  }
-
-  #bootstrap(): void {
-    const { voters, nonvoters, bootstrapAll, clusterVersion, settings } = this.#profile;
-    const machines = Array.from({ length: voters + nonvoters }, (_, number) =>
-      this.#newMachine(number >= voters),
-    );
-    if (bootstrapAll && (clusterVersion === clusterVersions.first || !settings.preVote)) {
-      // `founders` needs cluster IDs and pre-vote. Without them, put one entry on every disk, as hashicorp/raft does.
-      const servers = machines.map(({ id, address, setup }) => ({
-        id,
-        address,
-        suffrage: setup.nonVoter ? ('nonvoter' as const) : ('voter' as const),
-      }));
-      for (const machine of machines) machine.bootstrap(bootstrapWrite({ servers }));
-      return;
-    }
-    const founders = bootstrapAll ? machines.slice(0, voters).map(({ id }) => id) : [];
-    for (const machine of machines) {
-      const bootstrap = !bootstrapAll && machine.number === 0;
-      machine.setup = { ...machine.setup, founders, bootstrap };
-      // The first configuration has a placeholder for the address of a late founder.
-      if (bootstrapAll) this.#world.knownAddresses.seen(machine.id, machine.address);
-      machine.start();
-    }
   }
 
   #newMachine(nonVoter: boolean): Machine {

@@ -54,7 +54,9 @@ function findConflict(config: NodeConfig): Conflict | undefined {
       hint: `remove ${podConflict}: the first pod bootstraps the cluster, and membership tracks the replica count`,
     };
   }
-  if (config.bootstrap && config.startJoinAddresses.length > 0) {
+  // A sole founder creates a single-node cluster anyway, and needs bootstrap to start over after losing its data.
+  const bootstraps = config.bootstrap && config.founders.join() !== config.nodeName;
+  if (bootstraps && config.startJoinAddresses.length > 0) {
     return {
       keys: ['bootstrap', 'start-join-addrs'],
       message:
@@ -62,12 +64,12 @@ function findConflict(config: NodeConfig): Conflict | undefined {
       hint: 'set bootstrap only on the first node, and start-join-addrs on the other nodes',
     };
   }
-  if (config.bootstrap && config.founders.length > 0) {
+  if (bootstraps && config.founders.length > 0) {
     return {
       keys: ['bootstrap', 'founders'],
       message:
         'bootstrap and founders are mutually exclusive: bootstrap creates a single-node cluster',
-      hint: 'remove bootstrap: the founding members create the cluster once a majority of them are running',
+      hint: 'remove bootstrap: the founding members create the cluster once all of them are running',
     };
   }
   if (config.bootstrap && config.nonVoter) {

@@ -107,7 +107,7 @@ export const configKeys = {
     topic: 'cluster',
     rule: nodeNamesRule,
     default: '',
-    help: 'names of the nodes that bootstrap a new cluster together; use the same list on each and start at least a majority',
+    help: 'names of the nodes that bootstrap a new cluster together; use the same list on each and start all of them',
   },
   statefulset: {
     topic: 'cluster',

@@ -36,6 +36,7 @@ describe('loadConfig without a file', () => {
       startJoinAddresses: [],
       bootstrap: true,
       founders: [],
+      foundingRecord: { path: '/home/anna/.mokv/founded-by-web-1', isOverridden: false },
       nonVoter: false,
       leaderPriority: 0,
       holdsVersion: false,

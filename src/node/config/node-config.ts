@@ -57,6 +57,13 @@ export interface ManagedConfig {
   readonly hosts: readonly string[];
 }
 
+interface FoundingRecord {
+  /** A file for each node, because several may share a cert-dir, and older releases reject new keys in managed.yaml. */
+  readonly path: string;
+  /** Whether a flag or variable asks for a new cluster. A config file does not, since it applies to every start. */
+  readonly isOverridden: boolean;
+}
+
 /** A node's validated configuration, with absolute paths. */
 export interface NodeConfig {
   readonly dataDir: string;
@@ -81,6 +88,8 @@ export interface NodeConfig {
   readonly isStrict?: boolean;
   /** Names of the nodes that bootstrap the cluster together; empty if none are configured. */
   readonly founders: readonly string[];
+  /** Set for a node with TLS that bootstraps by itself (membership/founding-record.ts). */
+  readonly foundingRecord?: FoundingRecord | undefined;
   /** Name of this pod's Kubernetes StatefulSet, if any. */
   readonly statefulSet: string | undefined;
   /** ID of the previous cluster, whose data is moved to a subdirectory so that the node can join another. */
@@ -159,6 +168,7 @@ export function toNodeConfig(
     // one.
     bootstrap: values.bootstrap && values['set-aside'] === '',
     founders: values['set-aside'] === '' ? values.founders : [],
+    foundingRecord: foundingRecordOf(values, sources),
     statefulSet: values.statefulset || undefined,
     setAside: values['set-aside'] || undefined,
     nonVoter: values['non-voter'],
@@ -258,4 +268,24 @@ export function seedsOf({
   managed,
 }: Pick<NodeConfig, 'startJoinAddresses' | 'managed'>): readonly HostPort[] {
   return [...startJoinAddresses, ...(managed?.members ?? [])];
+}
+
+/** Whether the node creates a cluster without waiting for any other. */
+export function foundsAlone(
+  config: Pick<NodeConfig, 'nodeName' | 'bootstrap' | 'founders'>,
+): boolean {
+  return config.bootstrap || config.founders.join() === config.nodeName;
+}
+
+function foundingRecordOf(
+  values: ConfigValues,
+  sources: ConfigSources,
+): FoundingRecord | undefined {
+  const { 'node-name': nodeName, 'cert-dir': certDir, insecure, bootstrap } = values;
+  if (insecure || !certDir || values['set-aside'] || !foundsAlone({ ...values, nodeName }))
+    return undefined;
+  return {
+    path: join(certDir, `founded-by-${nodeName}`),
+    isOverridden: bootstrap && ['flag', 'environment'].includes(sources.bootstrap.type),
+  };
 }

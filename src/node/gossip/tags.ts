@@ -9,7 +9,7 @@ export const gossipTags = {
   join: 'join',
   /** Set instead of `join` by a node that wants to stay a non-voter. */
   joinNonVoter: 'join_nonvoter',
-  /** Set by a founding member until its cluster exists and has a leader. The value is a hash of the `founders` list. */
+  /** Set by a founding member until it knows that its cluster exists. The value is a hash of the `founders` list. */
   founding: 'founding',
   /** The node's cluster ID. A leader ignores members of other clusters. */
   cluster: 'cluster',

@@ -1,8 +1,7 @@
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
-import { majorityOf } from '../../shared/cluster/majority.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
-import type { NodeConfig } from '../config/node-config.ts';
+import { foundsAlone, type NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { gossipTags } from '../gossip/tags.ts';
 import {
@@ -14,6 +13,7 @@ import type { RaftStatus } from '../raft/status.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { foundersTagOf, hasClusterData } from './member-tags.ts';
+import type { SeenCluster } from './seen-cluster.ts';
 
 /** All values except `pollMs` scale with the election timeout. */
 const limits = {
@@ -22,60 +22,87 @@ const limits = {
    * contact it within a second, which prevents a second cluster from being created.
    */
   leaderContactMs: 1200,
-  /**
-   * Once a majority of the founding members are up, how long to wait for the rest, in case one of them already belongs
-   * to a cluster.
-   */
-  missingFounderMs: 2000,
   pollMs: 100,
 } as const;
 
 export interface BootstrapOptions {
   readonly config: Pick<
     NodeConfig,
-    'nodeName' | 'advertised' | 'bootstrap' | 'founders' | 'electionTimeoutMs'
+    'nodeName' | 'advertised' | 'bootstrap' | 'founders' | 'statefulSet' | 'electionTimeoutMs'
   >;
   /** True if the node's certificates were just generated, so it cannot be a member of any existing cluster. */
   readonly hasNewIdentity: boolean;
   readonly replica: Pick<Replica, 'bootstrap' | 'status'>;
+  readonly seenCluster: Pick<SeenCluster, 'id' | 'endFounding'>;
   members(): readonly Member[];
   readonly log: Logger;
 }
 
 /**
- * Bootstraps a cluster on an empty node if configured to, unless a gossip member already belongs to one. The node must
- * already be listening.
+ * Bootstraps a cluster on an empty node if configured to, unless anything says that one exists. The node must already
+ * be listening.
  * @returns a function that cancels the wait.
  */
 export function startBootstrap(options: BootstrapOptions): () => void {
-  const { config, hasNewIdentity, replica } = options;
-  const { nodeName, founders } = config;
-  if (replica.status().term > 0) return () => undefined;
-  if (config.bootstrap) {
-    const waitMs = hasNewIdentity ? 0 : scaleTimeout(limits.leaderContactMs, config);
-    const timer = setTimeout(() => bootstrapWith([nodeName], options), waitMs);
-    return () => clearTimeout(timer);
-  }
-  if (!founders.includes(nodeName)) return () => undefined;
-  let awaited = logMissing(options, '');
+  const { config, hasNewIdentity, replica, seenCluster, log } = options;
+  const { nodeName, statefulSet } = config;
+  const founders = config.bootstrap ? [nodeName] : config.founders;
+  // The first pod of a StatefulSet decides by itself when to bootstrap, but must also remember a cluster.
+  const isFirstPod = statefulSet !== undefined && nodeName === `${statefulSet}-0`;
+  if (!founders.includes(nodeName) && !isFirstPod) return () => undefined;
+  const mayBeMember = foundsAlone(config) && !hasNewIdentity;
+  let waitMs = mayBeMember ? scaleTimeout(limits.leaderContactMs, config) : 0;
+  let awaited = '';
   const warned = new Set<string>();
-  let waitedMs = 0;
-  const timer = setInterval(() => {
-    warnOnFoundersMismatch(options, warned);
-    if (!canBootstrap(options)) {
-      // This node has joined an existing cluster instead.
-      if (replica.status().term > 0) clearInterval(timer);
-      awaited = logMissing(options, awaited);
-      waitedMs = 0;
+  const poll = (): void => {
+    const status = replica.status();
+    if (!isBootstrapPending(status) || status.cluster !== undefined) return;
+    // Keep watching after the bootstrap: a founder that never hears from a leader could be counted a second time.
+    const seenId = findClusterId(options);
+    if (seenId !== undefined) {
+      seenCluster.endFounding(seenId, log);
       return;
     }
-    waitedMs += limits.pollMs;
-    const isWithinGrace = waitedMs < scaleTimeout(limits.missingFounderMs, config);
-    if (isWithinGrace && missingFounders(options).length > 0) return;
-    clearInterval(timer);
-    bootstrapWith(founders, options);
-  }, limits.pollMs);
-  return () => clearInterval(timer);
+    timer = setTimeout(poll, limits.pollMs);
+    if (waitMs > 0) waitMs -= limits.pollMs;
+    else if (status.term > 0 || isFirstPod) return;
+    else if (foundsAlone(config)) bootstrapWith(founders, options);
+    else awaited = bootstrapIfComplete(options, awaited, warned);
+  };
+  let timer = setTimeout(poll, 0);
+  return () => clearTimeout(timer);
+}
+
+function findClusterId({ seenCluster, members }: BootstrapOptions): string | undefined {
+  const ids = members().map(({ tags }) => tags.get(gossipTags.cluster));
+  return seenCluster.id ?? ids.find((id) => id !== undefined);
+}
+
+/**
+ * Waits for all founding members, because any that is missing may have the cluster's data. Returns the names of the
+ * missing ones, and logs them if they differ from `logged`.
+ */
+function bootstrapIfComplete(
+  options: BootstrapOptions,
+  logged: string,
+  warned: Set<string>,
+): string {
+  warnOnFoundersMismatch(options, warned);
+  if (isClusterKnown(options)) return logged;
+  const missing = missingFounders(options);
+  if (missing.length === 0) bootstrapWith(options.config.founders, options);
+  else if (missing.join() !== logged) options.log.info({ missing }, 'waits for all founders');
+  return missing.join();
+}
+
+/** Returns the `founding` tag, with which the other founding members count this node as present. */
+export function foundingTagOf({
+  config: { nodeName, founders },
+  replica,
+  seenCluster,
+}: Pick<BootstrapOptions, 'config' | 'replica' | 'seenCluster'>): string | undefined {
+  if (!founders.includes(nodeName) || seenCluster.id !== undefined) return undefined;
+  return isBootstrapPending(replica.status()) ? foundersTag(founders) : undefined;
 }
 
 /** Order-independent hash of the `founders` list. Only nodes with the same list bootstrap together. */
@@ -99,13 +126,6 @@ function warnOnFoundersMismatch(
   }
 }
 
-/** Whether a majority of the founding members are in the gossip pool and no member has ever belonged to a cluster. */
-function canBootstrap(options: BootstrapOptions): boolean {
-  const { founders } = options.config;
-  const present = founders.length - missingFounders(options).length;
-  return !isClusterKnown(options) && present >= majorityOf(founders.length);
-}
-
 function isClusterKnown({ config, members }: BootstrapOptions): boolean {
   return members().some((member) => member.name !== config.nodeName && hasClusterData(member));
 }
@@ -117,22 +137,9 @@ function missingFounders({ config: { nodeName, founders }, members }: BootstrapO
   return founders.filter((founder) => founder !== nodeName && !isPresent(founder));
 }
 
-/** Logs the missing founding members if they differ from `logged`, and returns their names. */
-function logMissing(options: BootstrapOptions, logged: string): string {
-  const { founders } = options.config;
-  const missing = missingFounders(options);
-  if (missing.join() === logged || isClusterKnown(options)) return logged;
-  const needed = majorityOf(founders.length) - (founders.length - missing.length);
-  options.log.info({ needed, missing }, 'waits for a majority of the founders');
-  return missing.join();
-}
-
 export function bootstrapWith(founders: readonly string[], options: BootstrapOptions): void {
   const { config, replica, log } = options;
-  if (replica.status().term > 0) {
-    log.info({}, 'a cluster counts on this node: it founds none');
-    return;
-  }
+  if (replica.status().term > 0 || findClusterId(options) !== undefined) return;
   const configuration = initialConfiguration(founders, options);
   const fault = findConfigurationError(configuration);
   if (fault !== undefined) log.error({ founders, fault }, 'no cluster can be founded');
@@ -141,20 +148,15 @@ export function bootstrapWith(founders: readonly string[], options: BootstrapOpt
   }
 }
 
-/**
- * Builds the initial configuration. A founding member that is not in the gossip pool yet uses its name as a placeholder
- * host. Once it appears, the leader corrects the address and demotes it until it catches up.
- */
 function initialConfiguration(
   founders: readonly string[],
   { config, members }: BootstrapOptions,
 ): Configuration {
   const known = new Map(members().map(({ name, tags }) => [name, tags.get(gossipTags.rpcAddress)]));
   known.set(config.nodeName, formatHostPort(config.advertised.rpc));
-  const servers = founders.map((id): Server => {
-    const address = known.get(id) ?? formatHostPort({ host: id, port: config.advertised.rpc.port });
-    return { id, address, suffrage: 'voter' };
-  });
+  const servers = founders.map(
+    (id): Server => ({ id, address: known.get(id) ?? '', suffrage: 'voter' }),
+  );
   return { servers };
 }
 

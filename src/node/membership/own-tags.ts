@@ -3,7 +3,6 @@ import type { Member } from '../gossip/core/output.ts';
 import { gossipTags } from '../gossip/tags.ts';
 import { serverOf } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
-import { isBootstrapPending } from './bootstrap.ts';
 import { joinedTokens, joinTokenOf } from './member-tags.ts';
 
 const limits = {
@@ -29,8 +28,8 @@ export interface NodeTags {
   readonly joinToken: string | undefined;
   /** Whether the node stays a non-voter after joining. */
   readonly nonVoter?: boolean;
-  /** The `founding` tag, set while bootstrapping a cluster that has no leader yet. */
-  readonly founding?: string | undefined;
+  /** Returns the `founding` tag, which is set until the node knows that the cluster exists. */
+  readonly founding?: (() => string | undefined) | undefined;
   readonly clusterId?: string | undefined;
   readonly memory?: string;
   readonly backupSettings?: string | undefined;
@@ -70,7 +69,7 @@ export class OwnTags {
     // The leader may promote a wiped voter before it sees the request. If that is to be a non-voter, it must stand.
     const hasJoined = isAdded || (suffrage === 'voter' && !nonVoter);
     const isDone = joinToken !== undefined && (hasJoined || joinedTokens(members).has(joinToken));
-    const isFounded = founding !== undefined && !isBootstrapPending(status);
+    const isFounded = founding !== undefined && founding() === undefined;
     const isSame = joined.length === this.#joined.length && cluster?.id === clusterId;
     if (!isDone && !isFounded && isSame) return;
     this.#tags = {
@@ -115,7 +114,8 @@ export function buildGossipTags(
   if (clientAddress !== undefined) tags.set(gossipTags.clientAddress, clientAddress);
   const join = nonVoter ? gossipTags.joinNonVoter : gossipTags.join;
   if (joinToken !== undefined) tags.set(join, joinToken);
-  if (founding !== undefined) tags.set(gossipTags.founding, founding);
+  const foundersTag = founding?.();
+  if (foundersTag !== undefined) tags.set(gossipTags.founding, foundersTag);
   if (clusterId !== undefined) tags.set(gossipTags.cluster, clusterId);
   if (memory !== undefined) tags.set(gossipTags.memory, memory);
   if (backupSettings !== undefined) tags.set(gossipTags.backupSettings, backupSettings);

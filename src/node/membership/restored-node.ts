@@ -25,8 +25,8 @@ export function markRestored(dataDir: string, clusterId: string): Promise<void> 
 
 /**
  * Stops a restored node if one of its `founders` belongs to another cluster, so that clients don't reach two clusters
- * through one configuration. This happens if the others bootstrapped before finding this node, or if the backup was
- * restored on several nodes. The check runs until a second node joins.
+ * through one configuration. This happens if the backup was restored on several nodes, or if the others already had
+ * a cluster. The check runs until a second node joins.
  * @returns a function that cancels the check.
  */
 export async function watchRestoredNode(options: RestoredNodeOptions): Promise<() => void> {

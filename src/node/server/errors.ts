@@ -36,7 +36,7 @@ export function nonMemberError(
   if (configuration.servers.length > 0) return undefined;
   return reword(
     'it has not joined a cluster yet',
-    "check the node's log: it is waiting for a majority of the founding members, or to be added to a cluster",
+    "check the node's log: it is waiting for all founding members, or to be added to a cluster",
   );
 }
 

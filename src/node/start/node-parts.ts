@@ -5,6 +5,7 @@ import type { ConsistencyCheck } from '../maintenance/verification/consistency-c
 import type { Admission } from '../membership/admission.ts';
 import type { GossipAccess } from '../membership/gossip-access.ts';
 import type { MemberChanges } from '../membership/member-changes.ts';
+import type { SeenCluster } from '../membership/seen-cluster.ts';
 import type { Alarms } from '../observability/alarms.ts';
 import type { Journal } from '../observability/journal.ts';
 import type { NodeLogger } from '../observability/logger.ts';
@@ -68,6 +69,7 @@ export interface BaseParts extends StartNodeOptions {
   /** The gossip pool. Unavailable until gossip has started. */
   readonly gossip: GossipAccess;
   readonly admission: Admission;
+  readonly seenCluster: SeenCluster;
   readonly changes: ChangeFeed;
 }
 

@@ -8,14 +8,15 @@ import { describeRisk, type Risk, refusal } from '../../shared/safety-checks.ts'
 import { sh } from '../../shared/text/hint.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
-import { type ConfigKeyName, tlsFileKeys } from '../config/config-keys.ts';
+import { type ConfigKeyName, joinVariable, tlsFileKeys } from '../config/config-keys.ts';
 import { withConfigSource } from '../config/error-source.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import { readManagedEntries } from '../config/managed-file.ts';
-import type { NodeConfig, NodeSecurity } from '../config/node-config.ts';
+import { foundsAlone, type NodeConfig, type NodeSecurity } from '../config/node-config.ts';
 import { filesToProvision, provision } from '../config/provision.ts';
 import { holdWarnings } from '../config/warnings.ts';
 import { advertisedEndpoint } from '../gossip/addresses.ts';
+import { lostDataError, readFoundingRecord } from '../membership/founding-record.ts';
 import { rejectUnfinishedJoin } from '../membership/invitations/join-file.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { rejectUnusableAuditFile } from '../security/audit/open-audit.ts';
@@ -95,6 +96,7 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
     withConfigSource(loaded, ['data-dir', 'node-name']),
   );
   await checkRememberedData(config, log);
+  await rejectLostData(config);
   for (const warning of holdWarnings(loaded)) log.warn({ warning }, 'hold-version');
   await checkAuditFile(config).catch(withConfigSource(loaded, ['audit-file']));
   if (backup !== undefined) {
@@ -104,6 +106,12 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
   }
   await checkAddresses(loaded, log);
   if (config.bootstrap) await checkEmptyInputs(loaded, log);
+}
+
+/** Runs before the directory is initialized, which would keep `mokv data restore` from using it. */
+async function rejectLostData(config: NodeConfig): Promise<void> {
+  if ((await readDataOwner(config.dataDir)) !== undefined) return;
+  if ((await readFoundingRecord(config)) === 'alone') throw lostDataError(config);
 }
 
 /** The variable may have been exported for a client. Only a node with TLS has a copy of its policy, or managed.yaml. */
@@ -129,11 +137,17 @@ async function rejectInheritedInsecure({ config, values, sources }: LoadedConfig
  * Call this for a node that bootstraps. An empty variable counts as unset, but is often the output of a command that
  * failed, as in MOKV_JOIN="$(mokv invite -q)".
  */
-export async function checkEmptyInputs(
-  { config, emptyInputs }: LoadedConfig,
-  log: Logger,
-): Promise<void> {
+export async function checkEmptyInputs(loaded: LoadedConfig, log: Logger): Promise<void> {
+  const { config, sources } = loaded;
+  const isIntended =
+    foundsAlone(config) && (sources.bootstrap.type !== 'default' || config.founders.length > 0);
+  const emptyInputs = loaded.emptyInputs.filter((name) => name !== joinVariable || !isIntended);
   if (emptyInputs.length === 0 || (await readDataOwner(config.dataDir)) !== undefined) return;
+  if (emptyInputs.includes(joinVariable)) {
+    throw new MokvError('CONFIG', `${joinVariable} is empty, and so is ${config.dataDir}`, {
+      hint: `to join a cluster, set it to a token from 'mokv invite'; to create one, unset it or pass --bootstrap`,
+    });
+  }
   const subject = `${emptyInputs.join(', ')} ${emptyInputs.length === 1 ? 'is' : 'are'} empty`;
   const risk: Risk = {
     check: 'empty-setting',

@@ -2,20 +2,25 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatHostPort, isLoopback, isWildcardAddress } from '../../shared/net/host-port.ts';
+import {
+  formatHostPort,
+  type HostPort,
+  isLoopback,
+  isWildcardAddress,
+} from '../../shared/net/host-port.ts';
 import { configKeys } from '../config/config-keys.ts';
 import { type NodeConfig, seedsOf } from '../config/node-config.ts';
 import type { GossipEvent } from '../gossip/core/output.ts';
 import { type GossipNode, startGossipNode } from '../gossip/gossip-node.ts';
 import { readKeyFile } from '../gossip/key-file.ts';
 import { formatSettingsTag } from '../maintenance/backup/coverage.ts';
-import {
-  bootstrapWith,
-  foundersTag,
-  isBootstrapPending,
-  startBootstrap,
-} from '../membership/bootstrap.ts';
+import { bootstrapWith, foundingTagOf, startBootstrap } from '../membership/bootstrap.ts';
 import { watchForDuplicate } from '../membership/duplicate-node.ts';
+import {
+  keepFoundingRecord,
+  lostDataError,
+  readFoundingRecord,
+} from '../membership/founding-record.ts';
 import { encodeMemoryTag, trackMemberMemory } from '../membership/member-memory.ts';
 import { buildGossipTags } from '../membership/own-tags.ts';
 import { MembershipReconciler } from '../membership/reconciler.ts';
@@ -41,7 +46,11 @@ const limits = {
  * Joins the gossip pool and starts its dependents: membership reconciliation, duplicate detection and cluster
  * bootstrap. Resolves with the `Pod` if the node runs in a StatefulSet.
  */
-export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise<Pod | undefined> {
+export async function startGossip(
+  shutdown: Shutdown,
+  parts: NodeParts,
+  foreignSeeds: readonly HostPort[] = [],
+): Promise<Pod | undefined> {
   const { config, log, journal, replica, gossip, onFailure } = parts;
   const id = config.nodeName;
   logAdvertised(config, log);
@@ -49,14 +58,13 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
   const clientAddress = formatHostPort(config.advertised.clients);
   const raft = () => replica.status();
   const status = raft();
-  const isFounder = config.founders.includes(id);
   const joinToken = status.isBlank ? randomBytes(limits.joinTokenBytes).toString('hex') : undefined;
   const tags = {
     clientAddress: clientAddress === rpcAddress ? undefined : clientAddress,
     rpcAddress,
     joinToken,
     nonVoter: config.nonVoter,
-    founding: isFounder && isBootstrapPending(status) ? foundersTag(config.founders) : undefined,
+    founding: () => foundingTagOf(parts),
     clusterId: status.cluster?.id,
     memory: encodeMemoryTag(config, parts.node.quota.own, parts.admission.exemption),
     backupSettings: formatSettingsTag(
@@ -70,7 +78,7 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
     name: id,
     tags: buildGossipTags(tags, []),
     keyFile: config.gossipKeyFile,
-    seeds: seedsOf(config),
+    seeds: seedsOf(config).filter((seed) => !foreignSeeds.includes(seed)),
     probeIntervalMs: config.electionTimeoutMs,
     snapshotFile: join(config.dataDir, 'gossip.snapshot'),
     log,
@@ -104,7 +112,11 @@ export async function startGossip(shutdown: Shutdown, parts: NodeParts): Promise
   if (config.leaveOnTerminate) shutdown.add(() => gossip.leave());
   const members = () => pool.members();
   shutdown.add(watchForDuplicate({ ...parts, id, address: rpcAddress, members }));
-  shutdown.add(startBootstrap({ ...parts, members }));
+  if (status.term === 0 && (await readFoundingRecord(config)) !== undefined) {
+    const { message: reason, hint } = lostDataError(config);
+    log.warn({ reason, hint }, 'waits for the existing cluster');
+  } else shutdown.add(startBootstrap({ ...parts, members }));
+  shutdown.addWriter(keepFoundingRecord(config, raft, parts.readiness));
   pod = await startPod(shutdown, pool, parts);
   return pod;
 }

@@ -1,9 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { messageOf } from '../../shared/errors.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import { seedsOf } from '../config/node-config.ts';
 import { probeSeeds, type SeedReport } from '../gossip/probe-seed.ts';
+import { gossipTags } from '../gossip/tags.ts';
 import { isBootstrapPending } from '../membership/bootstrap.ts';
 import { BlockedGossip } from '../membership/join-checks/blocked-gossip.ts';
 import { diagnoseJoin, diagnosePeer } from '../membership/join-checks/diagnose-join.ts';
@@ -25,12 +26,14 @@ type ProbeSeeds = (seeds: readonly HostPort[]) => Promise<SeedReport[]>;
 
 /**
  * Starts the checks for mistakes in addresses, ports and join settings. Must run before the node opens its ports, and
- * in strict mode rejects with CONFIG if the node would serve a second cluster. StatefulSet pods manage their own
- * membership.
+ * rejects with CONFIG if the node would serve a second cluster. StatefulSet pods manage their own membership.
  */
-export async function startJoinChecks(shutdown: Shutdown, parts: NodeParts): Promise<void> {
+export async function startJoinChecks(
+  shutdown: Shutdown,
+  parts: NodeParts,
+): Promise<SecondClusterGuard | undefined> {
   const { config, replica, gossip, readiness } = parts;
-  if (config.statefulSet !== undefined) return;
+  if (config.statefulSet !== undefined) return undefined;
   const stopping = new AbortController();
   const { signal } = stopping;
   // Each seed's probe listens to the signal.
@@ -61,18 +64,13 @@ export async function startJoinChecks(shutdown: Shutdown, parts: NodeParts): Pro
   };
   for (const check of [checkJoin, () => guard.checkRunning(), () => blocked.check()])
     shutdown.add(repeatCheck(check, parts));
+  return guard;
 }
 
 /** Runs a check periodically, without overlap. @returns a function that stops it. */
-function repeatCheck(
-  check: () => Promise<void>,
-  { config, log, onFailure }: NodeParts,
-): () => void {
+function repeatCheck(check: () => Promise<void>, { config, log }: NodeParts): () => void {
   const run = (): Promise<void> =>
-    check().catch((error: unknown) => {
-      if (error instanceof MokvError && error.metadata.check === 'second-cluster') onFailure(error);
-      else log.debug({ reason: messageOf(error) }, 'join check failed');
-    });
+    check().catch((error: unknown) => log.debug({ reason: messageOf(error) }, 'join check failed'));
   const timer = new Interval(withoutOverlap(run), scaleTimeout(limits.intervalMs, config));
   return () => timer.close();
 }
@@ -89,13 +87,17 @@ async function findJoinProblem(
   parts: NodeParts,
   probe: ProbeSeeds,
 ): Promise<JoinProblem | undefined> {
-  const { config, replica, transport, gossip, readiness } = parts;
+  const { config, replica, transport, gossip, readiness, seenCluster } = parts;
   const status = replica.status();
   if (readiness.hasCaughtUp || status.role === 'leader') return undefined;
   const probePeer = (peer: Peer) => transport.probe(peer, Math.max(status.term, 1));
   // The leader can reach this node, but reads and forwarded writes also need the other direction.
   if (status.leader !== undefined) return diagnosePeer(status.leader, probePeer);
-  if (config.bootstrap || !isBootstrapPending(status)) return undefined;
+  if (!isBootstrapPending(status)) return undefined;
+  const isClusterUp = gossip.knownMembers.some(
+    (one) => one.status === 'alive' && one.tags.has(gossipTags.cluster),
+  );
+  if (config.bootstrap || (seenCluster.problem && !isClusterUp)) return seenCluster.problem;
   const reports = await probe(seedsOf(config));
   const problem = await diagnoseJoin({ config, reports, members: gossip.knownMembers, probePeer });
   return replica.leader === undefined ? problem : undefined;

@@ -14,6 +14,7 @@ import { Admission } from '../membership/admission.ts';
 import { GossipAccess } from '../membership/gossip-access.ts';
 import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
+import { SeenCluster } from '../membership/seen-cluster.ts';
 import { pollAlarms } from '../observability/alarms.ts';
 import { pollFileAlarms } from '../observability/file-alarms.ts';
 import { createMetrics } from '../observability/metrics.ts';
@@ -159,7 +160,7 @@ async function startParts(
   shutdown.add(() => readiness.close());
   const parts: NodeParts = { ...base, transport, replica, node, membership, readiness, comparison };
   const forwarding = startForwarding(shutdown, parts);
-  await startJoinChecks(shutdown, parts);
+  const secondCluster = await startJoinChecks(shutdown, parts);
   const statistics = startObserving(shutdown, parts);
   const administration = new Administration(parts);
   journal.record({ code: 'started', node: id, build: buildText() });
@@ -175,7 +176,8 @@ async function startParts(
     backups,
     failure: failure.reason,
   });
-  const pod = await startGossip(shutdown, parts);
+  await secondCluster?.acceptSettings();
+  const pod = await startGossip(shutdown, parts, secondCluster?.foreignSeeds);
   await startManaged(shutdown, parts);
   await startBackups(shutdown, backups, parts);
   startVerification(shutdown, parts);
@@ -241,7 +243,9 @@ async function openBase(
   const admission = new Admission(base, durable);
   const managed = new ManagedNode(base);
   const changes = new ChangeFeed();
-  return { base: { ...base, directoryId, loggedTrust, admission, managed, changes }, durable };
+  const seenCluster = await SeenCluster.open(config.dataDir);
+  const rest = { directoryId, loggedTrust, admission, seenCluster, managed, changes };
+  return { base: { ...base, ...rest }, durable };
 }
 
 function readLoggedTrust(entries: readonly Entry[]): LoggedTrust {

@@ -1,3 +1,4 @@
+import { seenClusterFileIn } from '../../../src/node/membership/seen-cluster.ts';
 import { decodeFrames } from '../../../src/node/storage/frames.ts';
 import { nodeFileIn } from '../../../src/node/storage/node-file.ts';
 import { segmentNumberOf } from '../../../src/node/storage/segments.ts';
@@ -26,6 +27,11 @@ export function formatOf(root: Directory): number {
 export function directoryIdOf(root: Directory): string | undefined {
   const file = root.find(nodeFileIn(dataDir));
   return file instanceof File ? JSON.parse(file.bytes.toString()).directoryId : undefined;
+}
+
+export function seenClusterIdOf(root: Directory): string | undefined {
+  const file = root.find(seenClusterFileIn(dataDir));
+  return file instanceof File ? file.bytes.toString() : undefined;
 }
 
 export function segmentNumbersOf(root: Directory): readonly number[] {

@@ -1,14 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { TrustChange } from '../../../src/node/kv/trust.ts';
 import type { Admission } from '../../../src/node/membership/admission.ts';
-import {
-  foundersTag,
-  isBootstrapPending,
-  startBootstrap,
-} from '../../../src/node/membership/bootstrap.ts';
+import { foundingTagOf, startBootstrap } from '../../../src/node/membership/bootstrap.ts';
 import { MemberChanges } from '../../../src/node/membership/member-changes.ts';
 import { buildGossipTags } from '../../../src/node/membership/own-tags.ts';
 import { MembershipReconciler } from '../../../src/node/membership/reconciler.ts';
+import { SeenCluster } from '../../../src/node/membership/seen-cluster.ts';
 import type { Readiness } from '../../../src/node/observability/readiness.ts';
 import type { ProbedPeer } from '../../../src/node/replica/transport/probe-peer.ts';
 import { Interval } from '../../../src/node/runtime/interval.ts';
@@ -21,7 +18,7 @@ import { type HostPort, parseHostPort } from '../../../src/shared/net/host-port.
 import type { MarkName } from '../marks.ts';
 import { Pool } from '../network/pool.ts';
 import type { RunningProcess, SimMembership, World } from '../world.ts';
-import { directoryIdOf } from './data-directory.ts';
+import { dataDir, directoryIdOf, seenClusterIdOf } from './data-directory.ts';
 
 const limits = { admissionPollMs: 250 } as const;
 
@@ -68,16 +65,17 @@ export class NodeMembership implements SimMembership {
       // A version without cluster IDs has no `founders`.
       founders: process.clusterVersion > clusterVersions.first ? setup.founders : [],
       nodeName: id,
+      statefulSet: undefined,
       advertised: { rpc, gossip: rpc, clients: rpc },
       electionTimeoutMs: profile.settings.electionTimeoutMs,
     };
     const status = raft();
-    const isFounding = config.founders.includes(id) && isBootstrapPending(status);
+    const seenCluster = new SeenCluster(dataDir, seenClusterIdOf(machine.root));
     const tags = {
       rpcAddress: address,
       joinToken: status.isBlank ? `${id}@${world.scheduler.now}` : undefined,
       nonVoter: setup.nonVoter,
-      founding: isFounding ? foundersTag(setup.founders) : undefined,
+      founding: () => foundingTagOf({ config, replica, seenCluster }),
       clusterId: status.cluster?.id,
       memory: admission.exemption ?? 'ample',
     };
@@ -107,7 +105,7 @@ export class NodeMembership implements SimMembership {
       admission.update(replica, node.quota);
       this.pool.setTag('memory', admission.exemption ?? 'ample');
     }, limits.admissionPollMs);
-    startBootstrap({ config, hasNewIdentity: true, replica, members, log: silentLog });
+    startBootstrap({ config, hasNewIdentity: true, replica, seenCluster, members, log: silentLog });
     const journal = { record() {} };
     const parts = { config, journal, readiness, replica, membership: this.changes };
     this.administration = new Administration(parts as unknown as NodeParts);

@@ -1,4 +1,5 @@
 import { directoryMutants } from './directory-mutants.ts';
+import { foundingMutants } from './founding-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import { type Mutant, one } from './mutant.ts';
@@ -371,4 +372,5 @@ export const mutants: readonly Mutant[] = [
   }),
   ...watchMutants,
   ...historyMutants,
+  ...foundingMutants,
 ];

@@ -28,25 +28,40 @@ describe('a cluster of three nodes', () => {
     nodes = nodes.map((node) => node.with(...flags));
     const [first, second, last] = nodes as [NodeProcess, NodeProcess, NodeProcess];
     last.spawn();
-    await last.logged('waits for a majority');
+    await last.logged('waits for all founders');
     await last.end('SIGKILL');
     last.spawn();
     second.spawn();
-    await second.logged('cluster founded');
+    await second.logged('"missing":["n1"]');
     await second.end('SIGKILL');
-    await second.start();
-    await mustRun(second, ['set', 'a', '1']);
+    second.spawn();
     await first.start();
+    await mustRun(first, ['set', 'a', '1']);
     await mustRun(first, ['wait', '--nodes', '3', '--timeout', '30s']);
     expect(await clusterIds()).toHaveLength(1);
     expect((await first.run(['get', 'a'])).stdout).toBe('1');
   });
 
-  it('recovers a founding member that lost its disk and bootstrapped another cluster', async () => {
+  it('refills a first node that lost its disk while the others were down', async () => {
     await startJoining();
     const founder = nodeAt(0);
     await mustRun(founder, ['set', 'a', 'first']);
+    for (const node of nodes) await node.end('SIGTERM');
+    await rm(join(home, 'n1'), { recursive: true });
+    founder.spawn();
+    await founder.logged('waits for the existing cluster');
+    nodeAt(1).spawn();
+    nodeAt(2).spawn();
+    await until('n1 to be ready', async () => (await founder.isReady()) || undefined, 60_000);
+    expect((await founder.run(['get', 'a'])).stdout).toBe('first');
+  });
+
+  it('recovers a founding member that lost its disk and bootstrapped another cluster', async () => {
+    await startJoining();
+    await mustRun(nodeAt(0), ['set', 'a', 'first']);
     for (const node of nodes) await node.end('SIGKILL');
+    const founder = nodeAt(0).with('--bootstrap');
+    nodes[0] = founder;
     await rm(join(home, 'n1'), { recursive: true });
     const process = founder.spawn();
     await until('n1 to be ready', async () => (await founder.isReady()) || undefined);

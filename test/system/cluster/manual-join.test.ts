@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { probeSeeds } from '../../../src/node/gossip/probe-seed.ts';
 import { freePorts } from '../../../src/shared/net/listen.ts';
+import { until } from '../../support/poll.ts';
 import { startExpectingFailure } from '../../support/processes/broken-node.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';
 
@@ -27,14 +28,18 @@ it.concurrent('a node that ran alone joins only after its data is set aside', as
   const alone = await createNode('n2');
   await alone.start();
   await alone.end('SIGTERM');
+  const second = await createNode('n4', '--start-join-addrs', `127.0.0.1:${first.ports.gossip}`);
+  await second.start();
+  expect((await first.run(['wait', '--nodes', '2', '--insecure'])).code).toBe(0);
+  await until('n1 to see the cluster ID of n4', async () => {
+    const { stdout } = await first.run(['gossip', 'members', '-j', '--insecure']);
+    const { members } = JSON.parse(stdout) as { members: { name: string; tags: object }[] };
+    return members.find(({ name, tags }) => name === 'n4' && 'cluster' in tags);
+  });
   const stray = tracked(alone.with('--start-join-addrs', `127.0.0.1:${first.ports.gossip}`));
-  await stray.start();
-  await stray.logged('[second-cluster]');
-  await stray.end('SIGTERM');
-  const strict = tracked(stray.with('--strict'));
-  const { code, hint } = await startExpectingFailure(strict);
+  const { code, hint } = await startExpectingFailure(stray);
   expect(code).toBe(78);
-  expect(strict.log).not.toContain('"msg":"serving"');
+  expect(stray.log).not.toContain('"msg":"serving"');
   const joined = tracked(stray.with('--set-aside', /--set-aside (\w+)/.exec(hint)?.[1] ?? ''));
   await joined.start();
   expect((await joined.run(['get', 'a', '--insecure'])).stdout).toBe('real');

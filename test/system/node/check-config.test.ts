@@ -195,8 +195,8 @@ describe('an empty variable or flag', () => {
   const check = ['serve', '--check-config'];
 
   it.each([
-    [['init'], { MOKV_JOIN: '' }, 'MOKV_JOIN is'],
-    [['serve', '--repl'], { MOKV_JOIN: '' }, 'MOKV_JOIN is'],
+    [['init'], { MOKV_FOUNDERS: '' }, 'MOKV_FOUNDERS is'],
+    [['serve', '--repl'], { MOKV_FOUNDERS: '' }, 'MOKV_FOUNDERS is'],
     [
       [...check, '--founders='],
       { MOKV_START_JOIN_ADDRS: '' },
@@ -215,11 +215,21 @@ describe('an empty variable or flag', () => {
     [['serve', '--repl', '--strict'], {}, 78],
     [check, { MOKV_STRICT: '1' }, 78],
   ])('stops %j in strict mode', async (words, env, code) => {
-    expect(await run(words, { MOKV_JOIN: '', ...env })).toMatchObject({
+    expect(await run(words, { MOKV_FOUNDERS: '', ...env })).toMatchObject({
       code,
       stderr: expect.stringContaining('[empty-setting]'),
     });
   });
+
+  it.each([[['init']], [['serve']], [['serve', '--repl']], [check]])(
+    'always stops %j if it is MOKV_JOIN',
+    async (words) => {
+      expect(await run(words, { MOKV_JOIN: '' })).toMatchObject({
+        code: words[0] === 'init' ? 2 : 78,
+        stderr: expect.stringContaining('MOKV_JOIN is empty'),
+      });
+    },
+  );
 
   it('causes no warning if the node has data or does not bootstrap', async () => {
     const env = { MOKV_JOIN: '' };

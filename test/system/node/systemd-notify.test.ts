@@ -55,7 +55,7 @@ describe.skipIf(!canListen)('a node started by systemd', () => {
     node.spawn();
     await received('READY=1');
     expect(messages.findLast((message) => message.startsWith('STATUS='))).toMatch(
-      /not ready: no leader.*majority of n1, n2, n3/,
+      /not ready: no leader.*all of n1, n2, n3/,
     );
     expect(await node.run(['--insecure', 'node', 'info'])).toMatchObject({ code: 0 });
     expect(messages).not.toContain('WATCHDOG=1');

@@ -107,11 +107,13 @@ describe.concurrent('three nodes with one configuration', () => {
     const { stdout } = await n1.run(['data', 'restore', releasedBackup, ...place], { env });
     const { cluster } = JSON.parse(stdout);
 
-    // If the other nodes start first, they bootstrap an empty cluster. An online restore still works, even through a
-    // follower.
-    n2.spawn();
-    n3.spawn();
-    await untilReady([n2, n3]);
+    // Without n1 as a founder, the others bootstrap an empty cluster. An online restore works, even through a follower.
+    const others = [n2, n3].map((node) => node.with('--founders', 'n2,n3'));
+    context.onTestFinished(async () => {
+      for (const node of others) await node.end('SIGKILL');
+    });
+    for (const node of others) node.spawn();
+    await untilReady(others);
     const { leader } = JSON.parse(await mustRun(n2, ['status', '-j']));
     const follower = leader.id === 'n2' ? n3 : n2;
     await mustRun(follower, ['snapshot', 'restore', releasedBackup, '-y']);
@@ -120,11 +122,12 @@ describe.concurrent('three nodes with one configuration', () => {
     expect(await once(n1.spawn(), 'close')).toEqual([78, null]);
     expect(n1.log).toContain('n1 was restored from a backup, but founding member');
 
-    for (const node of [n2, n3]) await node.end('SIGKILL');
+    for (const node of others) await node.end('SIGKILL');
     for (const name of ['n2', 'n3']) await rm(join(home, name), { recursive: true });
-    await n1.start();
     n2.spawn();
     n3.spawn();
+    await n2.logged('"missing":["n1"]');
+    await n1.start();
     await mustRun(n1, ['wait', '--nodes', '3', '--timeout', '60s']);
     await n1.end('SIGTERM');
     expect(await exported(n3)).toEqual(restoredOnline);

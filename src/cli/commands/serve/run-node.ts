@@ -169,9 +169,7 @@ function statusOf(
   isFirst: boolean,
 ): () => string {
   let note =
-    isFirst && founders.length > 0
-      ? `; a new cluster needs a majority of ${founders.join(', ')}`
-      : '';
+    isFirst && founders.length > 0 ? `; a new cluster needs all of ${founders.join(', ')}` : '';
   return () => {
     const state = node.readiness();
     if (state.type === 'notReady') return `not ready: ${state.reason}${note}`;

@@ -47,7 +47,7 @@ export async function diagnoseJoin(facts: JoinFacts): Promise<JoinProblem> {
   return (
     findSeedProblem(reports) ?? {
       reason: 'no node in the gossip pool belongs to a cluster',
-      hint: 'to create a cluster, pass the same --founders list to each founding member and start a majority of them',
+      hint: 'to create a cluster, pass the same --founders list to each founding member and start all of them',
     }
   );
 }

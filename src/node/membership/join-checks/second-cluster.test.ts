@@ -11,6 +11,7 @@ import {
   selfReport,
 } from '../../../../test/support/seed-reports.ts';
 import type { SeedReport } from '../../gossip/probe-seed.ts';
+import type { Server } from '../../raft/membership/configuration.ts';
 import { SecondClusterGuard } from './second-cluster.ts';
 
 const single = poolReport(seenMember(1, { cluster: 'other' }));
@@ -24,6 +25,7 @@ let alarms: number;
 beforeEach(async () => {
   dataDir = await mkdtemp(join(tmpdir(), 'mokv-second-'));
   reports = [faultReport('refused')];
+  await start({ port: 0 });
 });
 
 afterEach(() => rm(dataDir, { recursive: true }));
@@ -34,7 +36,8 @@ async function start({
   port = 8401,
   servers = ['n2'],
   isRecovered = false,
-  isStrict = true,
+  serves = true,
+  staging = [] as Server[],
 } = {}): Promise<SecondClusterGuard> {
   const guard = new SecondClusterGuard({
     config: {
@@ -42,8 +45,6 @@ async function start({
       dataDir,
       advertised: advertisedAt('192.0.2.2'),
       startJoinAddresses: port ? [{ host: 'n1', port }] : [],
-      bootstrap: false,
-      isStrict,
       founders: [],
     },
     isRecovered,
@@ -56,12 +57,18 @@ async function start({
     log: new CapturedLog(),
     raft: () => ({
       cluster: { id: 'own', version: 2 },
-      configuration: { servers: servers.map((id) => ({ id, address: id, suffrage: 'voter' })) },
+      configuration: {
+        servers: [
+          ...servers.map((id): Server => ({ id, address: id, suffrage: 'voter' })),
+          ...staging,
+        ],
+      },
     }),
     members: () => [],
     probeSeeds: async () => reports,
   });
   await guard.checkStart();
+  if (serves) await guard.acceptSettings();
   return guard;
 }
 
@@ -71,21 +78,25 @@ async function alarmsOf(guard: SecondClusterGuard): Promise<number> {
 }
 
 it.each([
-  ['another cluster', [single, selfReport]],
-  ['a cluster that has no ID yet', [poolReport(seenMember(1))]],
-  ['a larger cluster, even if it is listed first', [selfReport, pair]],
-  ['another gossip key', [faultReport('otherKey')]],
-  ['an RPC port', [faultReport('rpcPort')]],
-])('in strict mode, refuses every start while new seeds lead to %s', async (_, found) => {
+  ['is listed first', [pair, selfReport]],
+  ['is listed after this node', [selfReport, pair]],
+  ['is listed after a stray node', [poolReport(seenMember(4, { cluster: 'stray' })), pair]],
+])('refuses every start with new seeds if a cluster of several members %s', async (_, found) => {
   reports = found;
   await expect(start()).rejects.toMatchObject(refusal);
   await expect(start()).rejects.toMatchObject(refusal);
 });
 
-it('only raises an alarm unless it is strict, and does not accept the seeds', async () => {
-  reports = [pair];
-  expect(await alarmsOf(await start({ isStrict: false }))).toBe(1);
-  await expect(start()).rejects.toMatchObject(refusal);
+it.each([
+  ['a stray node', [single]],
+  ['one stray node at two addresses', [single, single]],
+  ['two stray nodes', [single, poolReport(seenMember(4, { cluster: 'stray' }))]],
+  ['a cluster that has no ID yet', [poolReport(seenMember(1))]],
+  ['another gossip key', [faultReport('otherKey')]],
+  ['an RPC port', [faultReport('rpcPort')]],
+])('only raises an alarm if new seeds lead to %s', async (_, found) => {
+  reports = found;
+  expect(await alarmsOf(await start())).toBe(1);
 });
 
 it('accepts seeds that are itself, down, empty or former members', async () => {
@@ -96,30 +107,41 @@ it('accepts seeds that are itself, down, empty or former members', async () => {
   expect(await alarmsOf(await start())).toBe(0);
 });
 
-it('only raises an alarm for a stray node, also after a restart', async () => {
+it('only raises an alarm once it has served with its seeds, also after a restart', async () => {
   const guard = await start();
-  reports = [single];
+  reports = [pair];
   expect(await alarmsOf(guard)).toBe(1);
-  reports = [pair];
   expect(await alarmsOf(await start())).toBe(1);
 });
 
-it('lets the first node of a shared list win against a single node', async () => {
-  reports = [selfReport, single];
-  expect(await alarmsOf(await start())).toBe(1);
+it('stays out of the gossip pool of another cluster, also after a restart', async () => {
+  reports = [single, poolReport(seenMember(3, { join: 't' })), faultReport('refused')];
+  expect((await start()).foreignSeeds).toEqual([single.seed]);
+  expect((await start()).foreignSeeds).toEqual([single.seed]);
 });
 
-it('stops for good when a larger cluster comes up later', async () => {
-  const guard = await start();
+it('still counts as alone with a member that has never caught up', async () => {
   reports = [pair];
-  await expect(guard.checkRunning()).rejects.toMatchObject(refusal);
+  const staging: Server[] = [{ id: 'n3', address: 'n3', suffrage: 'nonvoter', isStaging: true }];
+  await expect(start({ staging })).rejects.toMatchObject(refusal);
+});
+
+it('checks again after a start that failed before it served', async () => {
+  await start({ serves: false });
+  reports = [pair];
   await expect(start()).rejects.toMatchObject(refusal);
 });
 
 it('checks again after a typo in the seeds is corrected', async () => {
   await start({ port: 8041 });
-  reports = [single];
+  reports = [pair];
   await expect(start()).rejects.toMatchObject(refusal);
+});
+
+it('does not stop a node whose earlier settings are unknown', async () => {
+  await rm(join(dataDir, 'join-settings'));
+  reports = [pair];
+  expect(await alarmsOf(await start())).toBe(1);
 });
 
 it('never stops a recovered node or one with peers', async () => {
@@ -134,24 +156,4 @@ it('tells a recovered node to set aside the other cluster first', async () => {
   expect(remedy).toMatch(
     /^if this cluster replaces the other, .* --set-aside (?!own)\w+; otherwise/,
   );
-});
-
-it('stops a node that ran alone as soon as its seed answers, even after restarts', async () => {
-  await start({ port: 0 });
-  await start();
-  const guard = await start();
-  expect(await alarmsOf(guard)).toBe(1);
-  reports = [faultReport('otherKey')];
-  await expect(guard.checkRunning()).rejects.toMatchObject(refusal);
-  await expect(start()).rejects.toMatchObject(refusal);
-});
-
-it('accepts the seeds of a node that ran alone once another has joined it', async () => {
-  await start({ port: 0 });
-  const servers = ['n2'];
-  const guard = await start({ servers });
-  servers.push('n4');
-  expect(await alarmsOf(guard)).toBe(0);
-  reports = [single];
-  expect(await alarmsOf(await start())).toBe(1);
 });

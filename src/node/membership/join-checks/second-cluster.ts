@@ -1,10 +1,8 @@
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unusedCluster } from '../../../shared/cluster/cluster-identity.ts';
-import { ignoreMokvError } from '../../../shared/errors.ts';
+import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { readSmallText } from '../../../shared/files/small-file.ts';
 import { formatHostPort, type HostPort } from '../../../shared/net/host-port.ts';
-import { describeRisk, refusal } from '../../../shared/safety-checks.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { SeedReport, SeenMember } from '../../gossip/probe-seed.ts';
 import { gossipTags } from '../../gossip/tags.ts';
@@ -23,13 +21,7 @@ const cannotJoin =
 export interface SecondClusterOptions {
   readonly config: Pick<
     NodeConfig,
-    | 'nodeName'
-    | 'dataDir'
-    | 'advertised'
-    | 'startJoinAddresses'
-    | 'founders'
-    | 'bootstrap'
-    | 'isStrict'
+    'nodeName' | 'dataDir' | 'advertised' | 'startJoinAddresses' | 'founders'
   >;
   /** Whether the cluster comes from a recovery or restore, so that its former members may still be running. */
   readonly isRecovered: boolean;
@@ -48,19 +40,17 @@ interface Conflict extends JoinProblem {
 /**
  * Keeps a single-node cluster that was told to join others from passing as a part of theirs.
  *
- * Such a node can look just like a legitimate first node with a stray node among its seeds, which must keep serving. The
- * join settings that it last accepted tell them apart: with unchanged settings, a conflict only raises an alarm.
- * With new settings, it also logs a warning or, in strict mode, stops the node.
+ * Only a start with new join settings is refused. Once the node has served with them, it may hold the only copy of
+ * acknowledged writes and its clients rely on it, so a conflict only raises an alarm.
  */
 export class SecondClusterGuard {
+  /** Seeds that this node must not join: in a shared gossip pool, either leader could take the other's new nodes. */
+  foreignSeeds: readonly HostPort[] = [];
   readonly #options: SecondClusterOptions;
   readonly #settings: string;
-  /** Holds the accepted join settings. Missing in data directories of 0.3 and earlier. */
+  /** Holds the join settings that the node last served with. Missing in data directories of 0.3 and earlier. */
   readonly #path: string;
-  #mayStop = false;
-  /** Whether the node ran without join settings before. Its new ones are accepted only once it has a peer. */
-  #isJoiner = false;
-  #hasWarned = false;
+  #accepted: string | undefined;
 
   constructor(options: SecondClusterOptions) {
     const { dataDir, startJoinAddresses, founders } = options.config;
@@ -71,75 +61,41 @@ export class SecondClusterGuard {
 
   /** Must run before the node opens its ports. Rejects with CONFIG if the node must not serve. */
   async checkStart(): Promise<void> {
-    const { config, isRecovered } = this.#options;
-    const accepted = await readSmallText(this.#path).catch(() => undefined);
-    if (this.#settings === accepted) return;
-    this.#mayStop = this.#settings !== '' && this.#isAlone() && !isRecovered;
-    const reports = this.#mayStop ? await this.#checkNewSettings() : [];
-    const isFirstNode = config.bootstrap || this.#isListedFirst(reports);
-    this.#isJoiner = this.#mayStop && accepted === '' && !isFirstNode;
-    if (!this.#isJoiner && !this.#hasWarned) await this.#acceptSettings();
-  }
-
-  /** Covers seeds that come up later. Rejects with CONFIG if the node must stop. */
-  async checkRunning(): Promise<void> {
-    const { config, alarms, probeSeeds } = this.#options;
-    const reports = this.#isAlone() ? await probeSeeds(config.startJoinAddresses) : [];
-    if (!this.#isAlone()) {
-      this.#mayStop = false;
-      if (this.#isJoiner || this.#hasWarned) await this.#acceptSettings();
-      return alarms.set('second-cluster', []);
-    }
+    const { config, isRecovered, log, probeSeeds } = this.#options;
+    this.#accepted = await readSmallText(this.#path).catch(ignoreMokvError);
+    if (!this.#isAlone() || isRecovered) return;
+    const reports = await probeSeeds(config.startJoinAddresses);
+    this.foreignSeeds = reports
+      .filter((one) => one.type === 'pool' && one.alive.some((member) => this.#isForeign(member)))
+      .map(({ seed }) => seed);
+    if (this.#accepted === undefined || this.#accepted === this.#settings) return;
     const conflict = this.#findConflict(reports);
-    if (conflict && (this.#isJoiner || (conflict.isOutranked && this.#mayStop))) {
-      if (!this.#isJoiner) await rm(this.#path, { force: true });
-      this.#warnOrStop(conflict);
-    }
-    const problem = conflict ?? (this.#isJoiner ? this.#explainSeeds(reports) : undefined);
-    alarms.set(
-      'second-cluster',
-      problem ? [{ message: problem.reason, remedy: problem.hint }] : [],
-    );
+    if (conflict?.isOutranked)
+      throw new MokvError('CONFIG', conflict.reason, { hint: conflict.hint });
+    const problem = conflict ?? findSeedProblem(reports);
+    if (problem) log.warn({ reason: problem.reason, hint: this.#hint() }, cannotJoin);
   }
 
-  #warnOrStop({ reason: message, hint }: Conflict): void {
-    const { config, log } = this.#options;
-    const risk = { check: 'second-cluster', message, hint } as const;
-    if (config.isStrict) throw refusal(risk, 'CONFIG');
-    if (!this.#hasWarned) log.warn({ reason: describeRisk(risk), hint }, cannotJoin);
-    this.#hasWarned = true;
-  }
-
-  async #acceptSettings(): Promise<void> {
-    this.#isJoiner = false;
-    this.#hasWarned = false;
-    // Without the file, the next start only repeats the check.
+  /** Call this once the node serves. If the write fails, the next start only repeats the check. */
+  async acceptSettings(): Promise<void> {
+    if (this.#accepted === this.#settings) return;
     await writeDataFile(this.#path, this.#settings).catch(ignoreMokvError);
   }
 
-  async #checkNewSettings(): Promise<readonly SeedReport[]> {
-    const { config, log, probeSeeds } = this.#options;
-    const reports = await probeSeeds(config.startJoinAddresses);
-    const conflict = this.#findConflict(reports);
-    const problem = conflict ?? findSeedProblem(reports);
-    if (conflict && (conflict.isOutranked || !this.#winsTie(reports))) this.#warnOrStop(conflict);
-    else if (problem) log.warn({ reason: problem.reason, hint: this.#hint() }, cannotJoin);
-    return reports;
+  /** Covers seeds that come up later. */
+  async checkRunning(): Promise<void> {
+    const { config, alarms, probeSeeds } = this.#options;
+    const reports = this.#isAlone() ? await probeSeeds(config.startJoinAddresses) : [];
+    const conflict = this.#isAlone() ? this.#findConflict(reports) : undefined;
+    alarms.set(
+      'second-cluster',
+      conflict ? [{ message: conflict.reason, remedy: conflict.hint }] : [],
+    );
   }
 
-  /** When two single nodes are given the same list, the one that is listed first is presumably the real cluster. */
-  #winsTie(reports: readonly SeedReport[]): boolean {
-    const conflicts = reports.filter((report) => this.#findConflict([report]));
-    return this.#isListedFirst(reports) && conflicts.length === 1;
-  }
-
-  #isListedFirst(reports: readonly SeedReport[]): boolean {
-    const { founders, nodeName } = this.#options.config;
-    return founders.length > 0 ? founders[0] === nodeName : reports[0]?.type === 'self';
-  }
-
+  /** Ignores staging members: in a shared gossip pool, this node also adds nodes that then join the other cluster. */
   #isAlone(): boolean {
-    const { servers } = this.#options.raft().configuration;
+    const servers = this.#options.raft().configuration.servers.filter((one) => !one.isStaging);
     return servers.length === 1 && servers[0]?.id === this.#options.config.nodeName;
   }
 
@@ -149,29 +105,23 @@ export class SecondClusterGuard {
       ...reports.flatMap((report) => (report.type === 'pool' ? report.alive : [])),
       ...members().filter(({ name }) => config.founders.includes(name)),
     ].filter((member) => this.#isForeign(member));
-    const [first] = foreign;
+    const idOf = ({ tags }: SeenMember) => tags.get(gossipTags.cluster);
+    const withPeer = foreign.find(
+      (one) =>
+        idOf(one) && foreign.some((peer) => peer.name !== one.name && idOf(peer) === idOf(one)),
+    );
+    const first = withPeer ?? foreign[0];
     if (first !== undefined) {
-      const id = first.tags.get(gossipTags.cluster);
-      const hasPeer = foreign.some(
-        ({ name, tags }) => name !== first.name && tags.get(gossipTags.cluster) === id,
-      );
+      const id = idOf(first);
       return {
         reason: `${this.#situation}, so it cannot join the cluster of ${first.name} at ${formatEndpoint(first)}`,
         hint: this.#options.isRecovered && id ? this.#recoveredHint(id) : this.#hint(),
-        isOutranked: id !== undefined && hasPeer,
+        isOutranked: withPeer !== undefined,
       };
     }
-    return this.#explainSeeds(
+    const problem = findSeedProblem(
       reports.filter((one) => one.type === 'fault' && !isAbsence(one.fault)),
     );
-  }
-
-  get #situation(): string {
-    return `${this.#options.config.nodeName} has the data of its own single-node cluster`;
-  }
-
-  #explainSeeds(reports: readonly SeedReport[]): Conflict | undefined {
-    const problem = findSeedProblem(reports);
     return (
       problem && {
         reason: `${this.#situation}, and ${problem.reason}`,
@@ -179,6 +129,10 @@ export class SecondClusterGuard {
         isOutranked: false,
       }
     );
+  }
+
+  get #situation(): string {
+    return `${this.#options.config.nodeName} has the data of its own single-node cluster`;
   }
 
   #isForeign(member: SeenMember): boolean {
