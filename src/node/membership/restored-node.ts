@@ -23,6 +23,10 @@ export function markRestored(dataDir: string, clusterId: string): Promise<void> 
   return writeDataFile(markerPath(dataDir), clusterId);
 }
 
+export function readRestoredClusterId(dataDir: string): Promise<string | undefined> {
+  return readSmallText(markerPath(dataDir)).catch(() => undefined);
+}
+
 /**
  * Stops a restored node if one of its `founders` belongs to another cluster, so that clients don't reach two clusters
  * through one configuration. This happens if the backup was restored on several nodes, or if the others already had
@@ -32,7 +36,7 @@ export function markRestored(dataDir: string, clusterId: string): Promise<void> 
 export async function watchRestoredNode(options: RestoredNodeOptions): Promise<() => void> {
   const { config, raft, members, onFailure } = options;
   const marker = markerPath(config.dataDir);
-  const clusterId = await readSmallText(marker).catch(() => undefined);
+  const clusterId = await readRestoredClusterId(config.dataDir);
   if (clusterId === undefined) return () => undefined;
   const timer = setInterval(() => {
     const { cluster, configuration } = raft();

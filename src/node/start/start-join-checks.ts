@@ -10,6 +10,7 @@ import { BlockedGossip } from '../membership/join-checks/blocked-gossip.ts';
 import { diagnoseJoin, diagnosePeer } from '../membership/join-checks/diagnose-join.ts';
 import { SecondClusterGuard } from '../membership/join-checks/second-cluster.ts';
 import type { JoinProblem } from '../membership/join-checks/seed-problems.ts';
+import { readRestoredClusterId } from '../membership/restored-node.ts';
 import type { Peer } from '../replica/transport/dial-peer.ts';
 import { Interval, withoutOverlap } from '../runtime/interval.ts';
 import type { Shutdown } from '../runtime/shutdown.ts';
@@ -53,7 +54,7 @@ export async function startJoinChecks(
     members: () => gossip.knownMembers,
     probeSeeds: probe,
   };
-  const guard = new SecondClusterGuard({ ...view, isRecovered: isRecovered(parts) });
+  const guard = new SecondClusterGuard({ ...view, isRecovered: await isRecovered(parts) });
   await guard.checkStart();
   const blocked = new BlockedGossip(view);
   shutdown.add(gossip.listen((event) => blocked.onEvent(event)));
@@ -75,12 +76,12 @@ function repeatCheck(check: () => Promise<void>, { config, log }: NodeParts): ()
   return () => timer.close();
 }
 
-/** Recovery and restore write a snapshot that starts a new configuration. They don't always record the former ID. */
-function isRecovered({ node, replica }: NodeParts): boolean {
-  const { snapshotIndex, configurationIndex } = replica.status();
-  return (
-    snapshotIndex === configurationIndex || node.summary.subjects.trust.formerClusterIds.length > 0
-  );
+/** Recovery and restore write a snapshot that starts a new configuration. Later snapshots leave only the other signs. */
+async function isRecovered({ config, node, replica }: NodeParts): Promise<boolean> {
+  const { snapshotIndex, configurationIndex, cluster } = replica.status();
+  if (snapshotIndex === configurationIndex) return true;
+  if (node.summary.subjects.trust.formerClusterIds.length > 0) return true;
+  return cluster !== undefined && cluster.id === (await readRestoredClusterId(config.dataDir));
 }
 
 async function findJoinProblem(

@@ -39,7 +39,7 @@ export function corrupt(path: string, problem: string, cause?: unknown): MokvErr
 const startEmptyHint =
   'move the data directory away and start empty (never from an old copy); for a cluster member, use ' +
   "--bootstrap=false --start-join-addrs ADDR (another member's bind-addr) to resync its data; " +
-  "for a single node, start as usual, then run 'mokv snapshot restore FILE'";
+  "for a single node, start once with --bootstrap, then run 'mokv snapshot restore FILE'";
 
 /** Whether the error means that the path does not exist. */
 export function isMissing(error: unknown): boolean {

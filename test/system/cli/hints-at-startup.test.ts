@@ -45,6 +45,9 @@ it("the hint restores a backup when the only node's log is corrupt", async () =>
   const { code, hint } = await startExpectingFailure(node);
   expect(code).toBe(74);
   await rename(data, `${data}.damaged`);
+  const lost = await startExpectingFailure(node);
+  expect(lost).toMatchObject({ code: 78, hint: expect.stringContaining('mokv data restore') });
+  node = node.with(/start once with (--\w+)/.exec(hint)?.[1] ?? '');
   await node.start();
   const [, command = ''] = /'mokv ([^']*) FILE'/.exec(hint) ?? [];
   expect(await node.run([...command.split(' '), backup, '-y'])).toMatchObject({ code: 0 });
