@@ -12,6 +12,7 @@ import { Client, type ClientOptions } from './clients/client.ts';
 import { HistoryClient } from './clients/history-client.ts';
 import { RetryingClient } from './clients/retrying-client.ts';
 import { StaleReader } from './clients/stale-reader.ts';
+import { runDrills } from './drills.ts';
 import type { ScheduledFault } from './faults/fault.ts';
 import { loseFounders } from './faults/lost-founders.ts';
 import { Nemesis } from './faults/nemesis.ts';
@@ -274,6 +275,7 @@ class Simulation {
       await runTrial(parts, leader);
       this.#heal();
     }
+    if (this.#profile.trials > 0) await runDrills(parts, () => this.#heal());
   }
 
   async quiesce(): Promise<void> {

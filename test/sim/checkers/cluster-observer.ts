@@ -253,7 +253,7 @@ export class ClusterObserver implements Observer {
   stepped(process: RunningProcess, message: RaftMessage): void {
     this.lags.stepped(process, message);
     if (!signsOfLeader.has(message.type)) return;
-    this.viewOf(process).leaderContactMs = process.machine.clock.now();
+    this.viewOf(process).hearsLeader(message, process.machine.clock.now());
   }
 
   readRequested(process: RunningProcess, id: number): void {

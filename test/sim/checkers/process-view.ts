@@ -1,4 +1,5 @@
 import type { Entry } from '../../../src/node/raft/entry.ts';
+import type { RaftMessage } from '../../../src/node/raft/messages.ts';
 import type { RoleName } from '../../../src/node/raft/output.ts';
 import type { HardState } from '../../../src/node/raft/persistence.ts';
 import { DurabilityChecker } from './durability.ts';
@@ -23,6 +24,8 @@ export class ProcessView {
   committedAtStart = 0;
   /** When the process last had leader contact or was the leader, by its own clock. */
   leaderContactMs = Number.NEGATIVE_INFINITY;
+  /** The highest commit index, or bound on it, in any heartbeat that the process has received. */
+  heardIndex = 0;
   #appliedIndex = 0;
   #isFirst = true;
   #commitIndex = 0;
@@ -74,7 +77,14 @@ export class ProcessView {
     this.#commitIndex = index;
   }
 
-  adopts({ term, votedFor }: HardState): void {
+  hearsLeader(message: RaftMessage, nowMs: number): void {
+    this.leaderContactMs = nowMs;
+    if (message.type === 'appendEntries')
+      this.heardIndex = Math.max(this.heardIndex, message.commitBound ?? 0);
+  }
+
+  adopts({ term, votedFor, holdsLostEntries }: HardState): void {
+    check(!holdsLostEntries, 'I4', () => `${this.node} has commits that a leader lacks`);
     const before = this.issued.hardState;
     check(
       term >= before.term,

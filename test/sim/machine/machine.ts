@@ -271,6 +271,14 @@ export class Machine implements SimMachine {
     });
   }
 
+  /** Restarts the node, and returns a function that later restarts it on a copy of the disk as it is now. */
+  copyDisk(): () => void {
+    this.crash(0);
+    const { root, isCorrupted } = this;
+    const copy = { root: root.copy(), isCorrupted, restore: this.#world.watch.imaged(this) };
+    return () => this.#swapDisk(copy);
+  }
+
   /** Wipes the disk and stays down while another node runs in its place. Returns the disk if the node was running. */
   vacate(): ShelvedDisk | undefined {
     if (!this.#stopProcess()) return undefined;
