@@ -2,6 +2,7 @@ import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { buildText } from '../../shared/version.ts';
 import { clientBytesOf } from '../config/fleet-limits.ts';
@@ -285,6 +286,7 @@ async function openReplica(shutdown: Shutdown, parts: ReplicaParts): Promise<Rep
     snapshotLimits: snapshotLimitsOf(parts.memory),
     ports: {
       now: monotonicMs,
+      steadyNow: steadyTimeMs,
       wallClock: unixTimeMs,
       defer: setImmediate,
       later: (delayMs, work) => setTimeout(work, delayMs),
