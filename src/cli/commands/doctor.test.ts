@@ -67,6 +67,12 @@ describe('doctor', () => {
     });
   });
 
+  it("warns about a store clock that has not followed the leader's clock", async () => {
+    const wallClockMs = Date.now();
+    server.status = { ...server.status, wallClockMs, storeClockMs: wallClockMs - 7_200_000 };
+    expect((await mokv('doctor')).stdout).toMatch(/warning: n1's clock stepped.*2h0m behind n1/s);
+  });
+
   it("reports rapid elections by the node's clock, and works without access to events", async () => {
     const wallClockMs = Date.now() - 3_600_000;
     server.status = { ...server.status, wallClockMs };

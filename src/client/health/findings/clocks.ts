@@ -50,6 +50,15 @@ function* clientSkewFindings({ clocks, status: { nodeId } }: ClusterView): Findi
 
 function* storeClockFindings({ status }: ClusterView): Findings {
   const aheadMs = (status.storeClockMs ?? 0) - (status.wallClockMs ?? 0);
+  if (status.storeClockMs && -aheadMs > clientSkewMsMax && status.leaderId === status.nodeId) {
+    yield {
+      code: 'store-clock-behind',
+      severity: 'warning',
+      what: `${status.nodeId}'s clock stepped forward, and the store clock has not followed it, so that no key expires early`,
+      evidence: `the store clock and new timestamps are ${formatShortDuration(-aheadMs)} behind ${status.nodeId}'s clock`,
+      fix: `if that clock is wrong, ${synchronize}; otherwise the next leader change or restart shortens every TTL by that much`,
+    };
+  }
   if (aheadMs <= clientSkewMsMax) return;
   yield {
     code: 'store-clock-ahead',
