@@ -4,6 +4,7 @@ import { sha256Of } from '../../shared/sha256.ts';
 import { foundsAlone, type NodeConfig } from '../config/node-config.ts';
 import type { Member } from '../gossip/core/output.ts';
 import { gossipTags } from '../gossip/tags.ts';
+import { bootstrapEntriesMax } from '../raft/membership/bootstrap.ts';
 import {
   type Configuration,
   findConfigurationError,
@@ -162,5 +163,5 @@ function initialConfiguration(
 
 /** Whether the log contains only this node's bootstrap entries, none of them committed yet. */
 export function isBootstrapPending({ commitIndex, lastIndex, snapshotIndex }: RaftStatus): boolean {
-  return commitIndex === 0 && lastIndex <= 2 && snapshotIndex === 0;
+  return commitIndex === 0 && lastIndex <= bootstrapEntriesMax && snapshotIndex === 0;
 }

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { ignoreMokvError, messageOf } from '../../shared/errors.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
+import { bootstrapEntriesMax } from '../raft/membership/bootstrap.ts';
+import type { RaftMessage } from '../raft/messages.ts';
 import type { Logger } from '../runtime/logger.ts';
 import { writeDataFile } from '../storage/directory.ts';
 import type { JoinProblem } from './join-checks/seed-problems.ts';
@@ -10,8 +12,8 @@ export function seenClusterFileIn(dataDir: string): string {
 }
 
 /**
- * The first cluster ID that this node saw in gossip or in a Raft message. Nodes send only committed IDs, so the cluster
- * may have acknowledged writes, and this node must not create another. Older releases ignore the file.
+ * The first cluster ID that this node saw in gossip or in a Raft message. The cluster has had a leader, so it may have
+ * acknowledged writes, and this node must not create another. Older releases ignore the file.
  */
 export class SeenCluster {
   id: string | undefined;
@@ -29,6 +31,12 @@ export class SeenCluster {
   static async open(dataDir: string): Promise<SeenCluster> {
     const savedId = await readSmallText(seenClusterFileIn(dataDir)).catch(ignoreMokvError);
     return new SeenCluster(dataDir, savedId);
+  }
+
+  hear(message: RaftMessage): void {
+    // Each founder campaigns with an ID of its own, and may need this node to bootstrap before anyone can win.
+    const isProposal = 'lastLogTerm' in message && message.lastLogIndex <= bootstrapEntriesMax;
+    if (!isProposal) this.id ??= message.clusterId;
   }
 
   /** Saves the ID and tells the operator. Only a node that would otherwise bootstrap calls this. */

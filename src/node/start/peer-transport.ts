@@ -57,7 +57,7 @@ export function startPeerTransport(
     receiveSnapshot: (meta, sizeBytes, chunks) => receiveSnapshot(options, meta, sizeBytes, chunks),
     willReject: (request) => replica().willReject(request),
     onMessage: (message) => {
-      options.seenCluster.id ??= message.clusterId;
+      options.seenCluster.hear(message);
       const isFromGo = message.type === 'appendEntries' && isGoMember(message.from);
       const reason = isFromGo ? checkGoEntries(message, log) : undefined;
       if (reason === undefined) replica().receive(message);

@@ -293,15 +293,8 @@ export class Operator implements Intentions {
       isBlank ||
       isOnEarlierDisk ||
       recordsOtherDirectory(configuration, id, directoryIdOf(root)) ||
-      process?.membership?.pool.own.status === 'left' ||
-      this.#isFounding(id)
+      process?.membership?.pool.own.status === 'left'
     );
-  }
-
-  /** A founder that has never heard from a leader would found a second cluster together with a wiped one. */
-  #isFounding(id: string): boolean {
-    const machine = this.#machine(id);
-    return machine.setup.founders.length > 0 && this.#options.watch.diskOf(machine).lastIndex <= 2;
   }
 
   #machine(id: string): Machine {

@@ -47,6 +47,7 @@ export class NodeMembership implements SimMembership {
   readonly changes: MemberChanges;
   readonly administration: Administration;
   readonly pool: Pool;
+  readonly seenCluster: SeenCluster;
   readonly #process: RunningProcess;
   readonly #world: World;
 
@@ -71,6 +72,7 @@ export class NodeMembership implements SimMembership {
     };
     const status = raft();
     const seenCluster = new SeenCluster(dataDir, seenClusterIdOf(machine.root));
+    this.seenCluster = seenCluster;
     const tags = {
       rpcAddress: address,
       joinToken: status.isBlank ? `${id}@${world.scheduler.now}` : undefined,

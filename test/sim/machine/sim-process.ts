@@ -203,6 +203,7 @@ export class SimProcess implements RunningProcess {
 
   receive(message: RaftRequest | RaftResponse): void {
     this.#world.watch.received(this, message);
+    this.membership?.seenCluster.hear(message);
     this.replica.receive(message);
   }
 

@@ -16,6 +16,9 @@ export const foundingMutants: readonly Mutant[] = [
   one('founding: a restart forgets the cluster that was seen', `${membership}/seen-cluster.ts`, {
     'if (this.#isSaved) return;': 'if (this.#isSaved || id) return;',
   }),
+  one("founding: a candidate's uncommitted ID ends founding", `${membership}/seen-cluster.ts`, {
+    'if (!isProposal) this.id': 'this.id',
+  }),
   {
     ...one('founding: a single node starts without its data directory', prepareStart, {
       'await rejectLostData(config);': '',

@@ -14,6 +14,9 @@ import {
   findConfigurationError,
 } from './configuration.ts';
 
+/** The configuration and the cluster identity. Any later entry comes from a leader. */
+export const bootstrapEntriesMax = 2;
+
 /**
  * Bootstraps a cluster from a configuration that includes this node. Does nothing and returns false if this node has
  * data or has been contacted by a candidate or leader.
