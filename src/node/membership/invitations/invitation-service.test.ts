@@ -159,6 +159,8 @@ describe('redeeming an invitation', () => {
       const invitation = await invite(server, { replaces });
       expect(await redeem(invitation, remoteRequest('up'))).toContain(`is for ${replaces}, not up`);
       expect(await redeem(invitation, remoteRequest(replaces))).toBe('OK');
+      // A current member keeps its role, so a demoted one is not promoted.
+      expect(server.node.subjects.trust.pendingVoters).toEqual(replaces === 'gone' ? ['gone'] : []);
     },
   );
 

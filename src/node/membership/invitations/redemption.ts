@@ -90,13 +90,11 @@ export function decideRedemption(
   checkNameIsFree(used, claims, roster);
   roster.checkAddresses(name, joiner.rpcAddr, joiner.gossipAddr);
   if (invitation.usedBy !== '') return undefined;
+  const change = { invitations: [used], removeInvitations: claims.map((claim) => claim.serial) };
   // A new non-voter needs an entry too, because the entry is what readmits a removed name.
-  const isPending = !nonVoter || roster.serverOf(name) === undefined;
-  return {
-    invitations: [used],
-    removeInvitations: claims.map((claim) => claim.serial),
-    ...(isPending ? { pendingVoters: [name] } : { removePendingVoters: [name] }),
-  };
+  if (roster.serverOf(name) === undefined) return { ...change, pendingVoters: [name] };
+  // A replacement keeps the member's role, unless it asks not to vote.
+  return nonVoter ? { ...change, removePendingVoters: [name] } : change;
 }
 
 /** Without this check, a cloned machine would be mistaken for a member that lost its disk. */
