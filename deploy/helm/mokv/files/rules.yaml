@@ -103,7 +103,7 @@ groups:
 
       # The severity label is inherited from the alarm.
       - alert: MokvDamageFound
-        expr: mokv_alarms{kind=~"contents-differ|damaged-file|mended-file"} > 0
+        expr: mokv_alarms{kind=~"contents-differ|damaged-file|mended-file|only-copy"} > 0
         annotations:
           summary: "{{ $labels.instance }} in {{ $labels.job }} has raised the {{ $labels.kind }} alarm."
           runbook: docs/running/alerts.md#mokvdamagefound
