@@ -54,7 +54,7 @@ describe('a lease', () => {
   it('is renewed by its owner', async () => {
     server.node.timeMs += 4000;
     const kept = await as('owner', keysService.keepLease, { leaseId });
-    expect(kept.response).toEqual({ ttlMs: 5000 });
+    expect(kept.response).toEqual({ ttlMs: 5000, revision: 0 });
     const { response } = await as('owner', keysService.leases, { leaseId });
     expect(response?.leases).toMatchObject([{ expiresAtMs: server.node.timeMs + 5000 }]);
   });
