@@ -288,7 +288,7 @@ function becomeLeader(state: RaftState): void {
     versionIndex: log.lastIndex + 1,
     hasCommands: log.firstIndex > 1 || log.some(({ type }) => type === entryTypes.command),
     transfer: undefined,
-    gate: { index: 0, freshAt: state.now, askedFor: new Set() },
+    gate: { index: 0, freshAt: state.now, askedAt: new Map() },
   };
   state.role = leadership;
   state.isReportedRemoved = false;

@@ -37,7 +37,9 @@ export const membershipMutants: readonly Mutant[] = [
     scenario: 'gate-own-disk.txt',
   },
   {
-    ...one('an old no-op counts as proof', gate, { '      gate.askedFor.clear();': ';' }),
+    ...one("an abandoned request's no-op counts as proof", gate, {
+      'abandonedTimeouts: 1,': 'abandonedTimeouts: 100,',
+    }),
     scenario: 'gate-hung-disk.txt',
   },
   one('priorities are ignored', handover, { 'isPreferred(state, best)) {': '!isPreferred) {' }),

@@ -61,7 +61,7 @@ export function changeConfiguration(
   const extensions = change.type === 'removeServer' && change.isExpulsion ? expulsion : noBytes;
   const type = entryTypes.configuration;
   const index = appendAsLeader(state, leadership, [{ type, data, extensions }]);
-  leadership.gate.askedFor.clear();
+  leadership.gate.askedAt.clear();
   syncPeers(state, leadership);
   return { type: 'proposed', term: state.persistence.term, index };
 }

@@ -12,6 +12,8 @@ const limits = {
    * operator's command waits, whose error would otherwise blame the voters that lack a no-op of a moment ago.
    */
   proofTimeouts: 12,
+  /** A request that is not repeated within this many election timeouts has ended, and proves nothing for the next. */
+  abandonedTimeouts: 1,
 } as const;
 
 /**
@@ -55,21 +57,23 @@ export function findMissingQuorum(
 }
 
 /**
- * Returns the index of the no-op that the voters must store. It is not older than the first request for these voters,
- * unless it is uncommitted: a second one would prove no more, and would fill the log while the cluster is stuck.
+ * Returns the index of the no-op that the voters must store. It is not older than the current series of requests for
+ * these voters, unless it is uncommitted: a second one would fill the log while the cluster is stuck.
  */
 function noopFor(state: RaftState, leadership: Leadership, voters: string): number {
   const { now, commitIndex, settings } = state;
   const { gate } = leadership;
+  const isOlder = (at: number, timeouts: number) =>
+    now - at > timeouts * settings.electionTimeoutMs;
   if (gate.index > commitIndex) gate.freshAt = now;
   else {
-    if (now - gate.freshAt > limits.proofTimeouts * settings.electionTimeoutMs)
-      gate.askedFor.clear();
-    if (!gate.askedFor.has(voters)) {
+    if (isOlder(gate.freshAt, limits.proofTimeouts)) gate.askedAt.clear();
+    const askedAt = gate.askedAt.get(voters) ?? Number.NEGATIVE_INFINITY;
+    if (isOlder(askedAt, limits.abandonedTimeouts)) {
       gate.index = appendAsLeader(state, leadership, [{ type: entryTypes.noop, data: noBytes }]);
       gate.freshAt = now;
     }
   }
-  gate.askedFor.add(voters);
+  gate.askedAt.set(voters, now);
   return gate.index;
 }
