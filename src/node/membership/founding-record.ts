@@ -2,14 +2,18 @@ import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { readSmallText } from '../../shared/files/small-file.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Readiness } from '../observability/readiness.ts';
-import { votersOf } from '../raft/membership/configuration.ts';
+import { isOnlyVoter } from '../raft/membership/configuration.ts';
 import type { RaftStatus } from '../raft/status.ts';
 import { Interval } from '../runtime/interval.ts';
 import { writeDataFile } from '../storage/directory.ts';
 
-const limits = { pollMs: 250 } as const;
+const limits = {
+  pollMs: 250,
+  /** How many data directories are remembered for one node name. The least recently started is forgotten first. */
+  directoriesMax: 16,
+} as const;
 
-type RecordConfig = Pick<NodeConfig, 'dataDir' | 'foundingRecord'>;
+type RecordConfig = Pick<NodeConfig, 'nodeName' | 'dataDir' | 'foundingRecord'>;
 
 /** Whether the founder is still the only voter, so that no other node can refill its directory. */
 type Voters = 'alone' | 'with other voters';
@@ -18,8 +22,10 @@ type Voters = 'alone' | 'with other voters';
 export async function readFoundingRecord(config: RecordConfig): Promise<Voters | undefined> {
   const { dataDir, foundingRecord: record } = config;
   if (record === undefined || record.isOverridden) return undefined;
-  const text = await readSmallText(record.path).catch(ignoreMokvError);
-  return (['alone', 'with other voters'] as const).find((one) => text === format(dataDir, one));
+  const lines = await readLines(record.path);
+  return (['alone', 'with other voters'] as const).find((one) =>
+    lines.includes(format(dataDir, one)),
+  );
 }
 
 export function lostDataError({ dataDir, foundingRecord }: RecordConfig): MokvError {
@@ -36,7 +42,7 @@ export function lostDataError({ dataDir, foundingRecord }: RecordConfig): MokvEr
  * @returns a function that stops it.
  */
 export function keepFoundingRecord(
-  { dataDir, foundingRecord }: RecordConfig,
+  { nodeName, dataDir, foundingRecord }: RecordConfig,
   raft: () => Pick<RaftStatus, 'configuration'>,
   readiness: Pick<Readiness, 'onChange'>,
 ): () => Promise<void> | undefined {
@@ -44,12 +50,11 @@ export function keepFoundingRecord(
   let recorded: Voters | undefined;
   let writing = Promise.resolve();
   const update = (): void => {
-    const { length } = votersOf(raft().configuration);
-    const voters = length > 1 ? 'with other voters' : 'alone';
-    if (length === 0 || voters === recorded) return;
+    const { configuration } = raft();
+    const voters = isOnlyVoter(configuration, nodeName) ? 'alone' : 'with other voters';
+    if (configuration.servers.length === 0 || voters === recorded) return;
     recorded = voters;
-    const write = () => writeDataFile(foundingRecord.path, format(dataDir, voters));
-    writing = writing.then(write).catch(ignoreMokvError);
+    writing = writing.then(() => save(foundingRecord.path, dataDir, voters)).catch(ignoreMokvError);
   };
   const timer = new Interval(update, limits.pollMs);
   const unsubscribe = readiness.onChange(update);
@@ -61,6 +66,18 @@ export function keepFoundingRecord(
   };
 }
 
-function format(dataDir: string, voters: Voters): string {
-  return `${dataDir}\n${voters}\n`;
+/** Keeps the lines of other directories, so that a start with the wrong one does not end the protection. */
+async function save(path: string, dataDir: string, voters: Voters): Promise<void> {
+  const others = (await readLines(path)).filter((line) => !line.startsWith(format(dataDir, '')));
+  const lines = [...others, format(dataDir, voters)].slice(-limits.directoriesMax);
+  await writeDataFile(path, `${lines.join('\n')}\n`);
+}
+
+async function readLines(path: string): Promise<string[]> {
+  const text = await readSmallText(path).catch(ignoreMokvError);
+  return text?.split('\n').filter((line) => line !== '') ?? [];
+}
+
+function format(dataDir: string, voters: Voters | ''): string {
+  return `${JSON.stringify(dataDir)} ${voters}`;
 }

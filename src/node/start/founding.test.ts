@@ -54,11 +54,22 @@ describe('a node that has lost its data directory', () => {
     await prepareStart(await home.load(flags, { MOKV_BOOTSTRAP: 'true' }), home.log);
   });
 
-  it('may start if other voters can refill it, but keeps its record', async () => {
+  it.each(['n1 n2', 'n2'])(
+    'may start if %s can refill it, but keeps its record',
+    async (voters) => {
+      await home.start();
+      await runWith(['n1']);
+      await runWith(voters.split(' '));
+      await home.start();
+      expect(await readFoundingRecord((await home.load()).config)).toBe('with other voters');
+    },
+  );
+
+  it('is stopped although it has run on another directory since', async () => {
     await home.start();
-    await runWith(['n1', 'n2']);
-    await home.start();
-    expect(await readFoundingRecord((await home.load()).config)).toBe('with other voters');
+    await runWith(['n1']);
+    await runWith(['n1'], { 'data-dir': home.path('scratch') });
+    await expect(home.start()).rejects.toMatchObject(refusal);
   });
 
   it('is not confused with a first start, another node or a joining node', async () => {
