@@ -4,6 +4,7 @@ import type { FakeStore } from '../../../test/support/server/fake-store.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { api, mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import type { KvClient } from '../kv-client.ts';
 import { campaign, observe } from '../locks/election.ts';
@@ -172,6 +173,18 @@ describe('after a rollback', () => {
       message: 'the cluster was rolled back from revision 20 to 1',
       metadata: { reason: 'rolled-back', revision: '1' },
     });
+  });
+
+  it('a watch fails, although the node is at first too busy for a read', async () => {
+    const node = await startNodeToRollBack();
+    node.advance();
+    const watch = node.client().watch({});
+    await watch.next();
+    await node.rollBack(grantToOther);
+    const failures = [new MokvError('RESOURCE_EXHAUSTED', 'busy')];
+    node.server.behavior = (method) => (method === 'range' && failures.pop()) || 'respond';
+    await expect(watch.next()).rejects.toMatchObject({ metadata: { reason: 'rolled-back' } });
+    expect(failures).toEqual([]);
   });
 
   it('a live map and an observer reload a key that has another value at the same revision', async () => {

@@ -1,7 +1,9 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
-import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import type { Item, KeyRange, WatchEvent, WatchMessage, WatchOptions } from '../kv-api.ts';
 import { canResume } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
@@ -11,6 +13,8 @@ import { readAll, readRange } from './read-range.ts';
 import { ReconnectScheduler, WatchReconnector } from './watch-reconnect.ts';
 
 const limits = {
+  /** The pause after a failed check for a rollback. */
+  rollbackCheckMs: 1000,
   initialItemsMax: 256,
   /** Idle timeout for fetching the remaining initial items, after which the read is retried. */
   initialIdleTimeoutMs: 5000,
@@ -39,6 +43,8 @@ export class Watches {
   async *watch(range: KeyRange, given: OwnOptions): Watch {
     const { rolledBack } = this.#calls.rollbacks.seen;
     using either = new LinkedAbortController(given.signal, rolledBack);
+    // Ends the check for a rollback, also if the watch fails.
+    using _ = { [Symbol.dispose]: () => either.abort() };
     const options = { ...given, signal: either.signal };
     const position = new WatchPosition(options);
     using reconnector = new WatchReconnector(this.#scheduler, this.#calls.state, options);
@@ -79,7 +85,7 @@ export class Watches {
     for await (const message of messages) {
       hasMessages = true;
       if (message.kind === Kind.CREATED && !message.behind) {
-        if (reconnector.hasFailed) this.#checkForRollback(range);
+        if (reconnector.hasFailed) void this.#checkForRollback(range, options.signal);
         reconnector.onConnected();
       }
       yield* position.handleMessage(message);
@@ -89,15 +95,24 @@ export class Watches {
 
   /**
    * A server that was rolled back accepts a resumed watch, and skips all changes up to its revision. A linearizable read
-   * reveals that, so the watches that reconnect together share one.
+   * reveals that, so the watches that reconnect together share one. Each repeats it until it succeeds.
    */
-  #checkForRollback(range: KeyRange): void {
-    this.#rollbackCheck ??= readRange(this.#calls, range, { limit: 1, keysOnly: true })
-      .catch(ignoreMokvError)
-      .finally(() => {
+  async #checkForRollback(range: KeyRange, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      this.#rollbackCheck ??= orFailure(
+        readRange(this.#calls, range, { limit: 1, keysOnly: true }),
+      ).finally(() => {
         this.#rollbackCheck = undefined;
       });
+      const result = await this.#rollbackCheck;
+      if (!(result instanceof MokvError && isTemporary(result))) return;
+      await delay(limits.rollbackCheckMs, undefined, { signal, ref: false }).catch(() => undefined);
+    }
   }
+}
+
+function isTemporary(error: MokvError): boolean {
+  return canResume(error) || ['DEADLINE_EXCEEDED', 'RESOURCE_EXHAUSTED'].includes(error.code);
 }
 
 function lostHistoryError({ message, metadata }: MokvError): MokvError {
