@@ -20,7 +20,7 @@ const severities = {
   behind: 'warning',
   'contents-differ': 'critical',
   'damaged-file': 'critical',
-  'commit-missing': 'critical',
+  'commit-missing': 'warning',
   'only-copy': 'critical',
   'file-hangs': 'warning',
   'log-not-written': 'warning',

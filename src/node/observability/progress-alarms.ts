@@ -50,9 +50,9 @@ function rollbackAlarms({ holdsLostEntries, missingCommit, leader }: RaftStatus)
     return [{ kind: 'only-copy', message, remedy }];
   }
   if (missingCommit === undefined || leader !== undefined) return [];
-  const message = `entry ${missingCommit} was committed, but is missing here, so only a node that has it can become leader`;
+  const message = `entry ${missingCommit} was committed, but is missing here, so this node votes only for one that has it`;
   const remedy =
-    "start the last leader, or any member that was up to date; if they are all lost, 'mokv data recover' continues without the missing writes";
+    'reconnect this node if it is cut off; if the cluster has no leader, start the last one, or another member that was up to date';
   return [{ kind: 'commit-missing', message, remedy }];
 }
 
