@@ -43,8 +43,8 @@ export function reportRevisions(
   const request = (sent ?? {}) as Request;
   if (request.revision || request.consistency === api.Consistency.CONSISTENCY_STALE) return;
   if (received instanceof FailedCall) {
-    const isMissingKey = path === get.path && received.code === statusCodes.NOT_FOUND;
-    if (isMissingKey) reportMissingKey(errorFromStatus(received), observe);
+    const isMissing = received.code === statusCodes.NOT_FOUND && isCurrentByPath.get(path);
+    if (isMissing) reportNotFound(errorFromStatus(received), observe);
     return;
   }
   const response = received as Response;
@@ -67,13 +67,10 @@ function reportResult(result: mokv.v1.IOperationResult, observe: Observe): void 
   const { get, set, delete: deletion, touch, deleteRange, failure } = result;
   const revision = (get ?? set ?? deletion ?? touch ?? deleteRange)?.revision;
   if (revision) observe(revision, Boolean(get));
-  else if (failure?.code === 'NOT_FOUND') reportMissingKey(failure, observe);
+  else if (failure?.code === 'NOT_FOUND') reportNotFound(failure, observe);
 }
 
-/** Only a get's NOT_FOUND error has a revision. */
-function reportMissingKey(
-  { metadata }: Pick<mokv.v1.IFailure, 'metadata'>,
-  observe: Observe,
-): void {
+/** Only the NOT_FOUND error of a get or a renewal has a revision. */
+function reportNotFound({ metadata }: Pick<mokv.v1.IFailure, 'metadata'>, observe: Observe): void {
   if (metadata?.revision) observe(Number(metadata.revision), true);
 }

@@ -129,6 +129,15 @@ describe('after a rollback', () => {
     expect(rolledBack.aborted).toBe(false);
   });
 
+  it('the renewal of a lease that no longer exists names the rollback', async () => {
+    const node = await startNodeToRollBack();
+    const client = node.client();
+    node.advance();
+    const { id } = await client.grantLease(60_000);
+    await node.rollBack();
+    await expect(client.keepLease(id)).rejects.toMatchObject(lostLease);
+  });
+
   it('a client can use a lost lease ID that it is granted again', async () => {
     const node = await startNodeToRollBack();
     const client = node.client();

@@ -25,9 +25,10 @@ export function keyNotFound(key: string, revision?: number): MokvError {
   return withoutStack('NOT_FOUND', `key ${quoted(key)} not found`, { metadata });
 }
 
-export function leaseNotFound(): MokvError {
+/** With the current revision, the caller can tell a rollback from an expiry or a revocation. */
+export function leaseNotFound(revision?: number): MokvError {
   return new MokvError('NOT_FOUND', 'lease not found or expired', {
-    metadata: { reason: 'no-lease' },
+    metadata: { reason: 'no-lease', ...(revision !== undefined && { revision: `${revision}` }) },
   });
 }
 

@@ -1,5 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
+import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { type ByteString, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import type { Lease, LeaseRef } from '../../kv/leases.ts';
@@ -71,7 +73,8 @@ export class StoreLeases {
     const { caller } = call;
     const known = node.read(caller).lease(leaseId);
     if (known) await this.#awaitRound(call, known);
-    if ((await this.#findOwned(caller, leaseId)) === undefined) throw leaseNotFound();
+    const lease = await orFailure(this.#findOwned(caller, leaseId), ['NOT_FOUND']);
+    if (!lease || lease instanceof MokvError) throw leaseNotFound(node.read(caller).revision);
     const outcome = await writes.propose(caller, { type: 'keepLease', leaseId });
     holders.note(leaseId, caller.origin);
     return expectOutcome(outcome, 'lease');
