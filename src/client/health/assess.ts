@@ -43,10 +43,17 @@ export interface Assessment extends HealthContext {
 export function assess(observed: Observations): Assessment {
   const members = memberRecords(observed);
   const facts = { ...observed, members, quorum: quorumOf(members.filter(isVoter)) };
-  const findings = rules
-    .flatMap((rule) => [...rule(facts)])
+  const all = rules.flatMap((rule) => [...rule(facts)]);
+  // A node with the only copy of some writes also looks cut off or corrupt, and the advice for that is to wipe it.
+  const precious = all.flatMap(({ code, subjects = [] }) => (code === 'only-copy' ? subjects : []));
+  const findings = all
+    .filter(({ code, subjects }) => code === 'only-copy' || !isOnlyAbout(precious, subjects))
     .sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
   return { ...facts, findings, problems: findings.filter(isProblem) };
+}
+
+function isOnlyAbout(ids: readonly string[], subjects: readonly string[] = []): boolean {
+  return subjects.length > 0 && subjects.every((id) => ids.includes(id));
 }
 
 /**

@@ -42,7 +42,7 @@ it('a node with the only copy of a write keeps it, and doctor says how to save i
     return stdout.includes('n1: it may hold the only copy') ? stdout : undefined;
   });
   expect(advice).toContain('mokv data save');
-  expect(advice).not.toContain('member remove');
+  expect(advice).not.toMatch(/member remove|empty data-dir/);
   expect(await n1.isReady()).toBe(false);
 
   await n1.end('SIGTERM');

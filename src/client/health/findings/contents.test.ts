@@ -39,6 +39,17 @@ it('reports a diverged node and suggests a backup before resetting it', () => {
   ]);
 });
 
+it('advises nothing but saving the data of a node with the only copy', () => {
+  const alarms = [{ kind: 'only-copy', severity: 'critical', message: 'only copy' }];
+  const { findings } = assess({
+    ...view,
+    nodes: new Map([['n3', mokv.v1.StatusResponse.create({ nodeId: 'n3', alarms })]]),
+    hashes: new Map(Object.entries({ n1: 'aa', n2: 'aa', n3: 'bb' })),
+  });
+  const about = findings.filter(({ subjects }) => subjects?.join() === 'n3');
+  expect(about.map(({ code }) => code)).toEqual(['only-copy']);
+});
+
 it('does not guess which node is correct without a majority', () => {
   expect(found({ n1: 'aa', n2: 'bb' })).toMatchObject([
     {

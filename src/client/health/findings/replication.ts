@@ -80,8 +80,6 @@ function explainState(facts: HealthContext, member: MemberRecord): Details | und
   const evidence = `${entries}${time} behind commit index ${commitIndex}`;
   const wait = String(sh`mokv -e=${addr ?? 'HOST:PORT'} wait --ready`);
   const when = role === 'leader' ? '' : 'once there is a leader, ';
-  // Such a node looks cut off or empty, and the advice for that would destroy its data.
-  if (facts.nodes.get(id)?.alarms.some(({ kind }) => kind === 'only-copy')) return undefined;
   switch (state) {
     case 'unreachable':
       return {
