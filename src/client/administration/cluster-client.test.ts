@@ -56,6 +56,12 @@ describe('a description of the cluster', () => {
     expect(await describe(await clientOf([a.endpoint, b.endpoint]))).toMatchObject(expected);
   });
 
+  it('comes from a member rather than an empty node if nobody has a leader', async () => {
+    b.status = { nodeId: 'n2', leaderId: '', servers: [{ id: 'n2', addr: b.endpoint }] };
+    const { cluster } = await clientOf([a.endpoint, b.endpoint]);
+    expect(await cluster.status()).toMatchObject({ nodeId: 'n2' });
+  });
+
   it('comes from a node that is named, or is the only endpoint', async () => {
     const { cluster } = await clientOf([a.endpoint, b.endpoint]);
     expect(await cluster.status({ at: parseEndpoint(a.endpoint) })).toMatchObject({ nodeId: 'n1' });

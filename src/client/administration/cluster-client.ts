@@ -12,7 +12,7 @@ import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import { fetchClusterView } from './fetch-cluster-view.ts';
 import type { GossipClient } from './gossip-client.ts';
-import type { NodeCalls } from './node-calls.ts';
+import { type NodeCalls, rankNode } from './node-calls.ts';
 
 type Status = mokv.v1.StatusResponse;
 
@@ -93,7 +93,10 @@ export class ClusterClient {
       request,
       request.ofMember
         ? callKinds.query
-        : { ...callKinds.query, hasLeader: ({ leaderId }) => leaderId !== '' },
+        : {
+            ...callKinds.query,
+            rank: ({ servers, leaderId }) => rankNode(servers, leaderId !== ''),
+          },
       options,
     );
     this.#calls.addresses.update(status.servers);

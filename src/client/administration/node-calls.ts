@@ -32,6 +32,14 @@ const limits = {
   leaderSearchMs: 1000,
 } as const;
 
+const ranks = { empty: 0, member: 1, hasLeader: 2 } as const;
+
+/** Ranks a node by how well it can describe the cluster. */
+export function rankNode(servers: readonly unknown[], hasLeader: boolean): number {
+  if (hasLeader) return ranks.hasLeader;
+  return servers.length > 0 ? ranks.member : ranks.empty;
+}
+
 interface Upload<RequestShape> {
   requests(): AsyncIterable<RequestShape>;
   isLast(request: RequestShape): boolean;
@@ -58,19 +66,19 @@ export class NodeCalls {
     });
   }
 
-  /** With `hasLeader` and without `at`, prefers a node that has a leader. */
+  /** With `rank` and without `at`, prefers the node that knows most about the cluster. */
   async unary<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
-    kind: CallKind & { readonly hasLeader?: (response: Response) => boolean },
+    kind: CallKind & { readonly rank?: (response: Response) => number },
     given: NodeCallOptions,
   ): Promise<Response> {
     const { at, ...options } = validateOptions('node', given);
     const started = performance.now();
     let failure: MokvError | undefined;
     try {
-      if (at === undefined && kind.hasLeader)
-        return await this.#describe(method, request, kind.hasLeader, options);
+      if (at === undefined && kind.rank)
+        return await this.#describe(method, request, kind.rank, options);
       if (at === undefined) return await this.#calls.unary(method, request, kind, options);
       const call = this.#calls.resolveLimits(options);
       const connection = await this.#open(at, call);
@@ -85,8 +93,12 @@ export class NodeCalls {
   }
 
   servers(call: CallOptions): Promise<api.GetServersResponse> {
-    const hasLeader = ({ servers }: api.GetServersResponse) => servers.some((one) => one.isLeader);
-    return this.unary(kvService.getServers, {}, { ...callKinds.query, hasLeader }, call);
+    const rank = ({ servers }: api.GetServersResponse) =>
+      rankNode(
+        servers,
+        servers.some((one) => one.isLeader),
+      );
+    return this.unary(kvService.getServers, {}, { ...callKinds.query, rank }, call);
   }
 
   /** Steers the next query to a node that has a leader, for responses that don't show whether their node is cut off. */
@@ -191,30 +203,32 @@ export class NodeCalls {
     }
   }
 
-  /** A node without a leader may be cut off. The first endpoint that has one then answers this and later queries. */
+  /** A node without a leader may be cut off or empty. The best endpoint then answers this and later queries. */
   async #describe<RequestShape, Request, ResponseShape, Response>(
     method: Method<RequestShape, Request, ResponseShape, Response>,
     request: RequestShape,
-    hasLeader: (response: Response) => boolean,
+    rank: (response: Response) => number,
     options: CallOptions,
   ): Promise<Response> {
     const calls = this.#calls;
     const { perfDeadline, signal } = calls.resolveLimits(options);
     const first = await calls.unary(method, request, callKinds.query, options);
-    if (hasLeader(first) || calls.seeds.length < 2) return first;
+    if (rank(first) === ranks.hasLeader || calls.seeds.length < 2) return first;
     using search = new LinkedAbortController(signal);
     const started = performance.now();
     const waitMs = Math.min(limits.leaderSearchMs, (perfDeadline - started) / 2);
     const call = { perfDeadline: started + waitMs, signal: search.signal };
+    let best = first;
     const answers = calls.seeds.map(async (seed) => {
       const response = await (await calls.open(seed, call)).unary(method, request, call);
-      if (!hasLeader(response)) throw new Error('no leader');
-      search.abort();
+      if (rank(response) <= rank(best)) return;
+      best = response;
+      if (rank(best) === ranks.hasLeader) search.abort();
       calls.prefer(seed);
       calls.trace(method.path, formatHostPort(seed), started);
-      return response;
     });
-    return await Promise.any(answers).catch(() => first);
+    await Promise.allSettled(answers);
+    return best;
   }
 
   #open(node: HostPort, call: CallLimits): Promise<Connection> {
