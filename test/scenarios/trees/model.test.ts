@@ -79,7 +79,8 @@ async function disturb(actions: Actions): Promise<void> {
         clockOffsetMs = 0;
       });
     const { author } = await node.kv.get(key);
-    expect(author?.timeMs).toBeGreaterThan(shiftedMs - 60_000);
+    // Timestamps don't follow a forward jump while anything can expire.
+    expect(author?.timeMs).toBeGreaterThan(Math.min(shiftedMs, Date.now()) - 60_000);
     expect(author?.timeMs).toBeLessThan(answeredMs + 60_000);
   }
 }
