@@ -12,8 +12,9 @@ export interface Seen {
 /**
  * Detects that a cluster has gone back in time, as after a VM rollback. Pure: the caller reports each response.
  *
- * Any revision that a cluster returns is committed, so a linearizable read that is sent later cannot return a lower one.
- * If it does, the cluster is reusing revisions and lease IDs, and the client starts over from the returned revision.
+ * Any revision that a cluster returns is committed, so a linearizable read that is sent later cannot return a lower
+ * one. If it does, the cluster is reusing revisions and lease IDs, and the client starts over from the returned
+ * revision.
  */
 export class RollbackDetector {
   #controller = new AbortController();

@@ -94,8 +94,8 @@ export class Watches {
   }
 
   /**
-   * A server that was rolled back accepts a resumed watch, and skips all changes up to its revision. A linearizable read
-   * reveals that, so the watches that reconnect together share one. Each repeats it until it succeeds.
+   * A server that was rolled back accepts a resumed watch, and skips all changes up to its revision. A linearizable
+   * read reveals that, so the watches that reconnect together share one. Each repeats it until it succeeds.
    */
   async #checkForRollback(range: KeyRange, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {

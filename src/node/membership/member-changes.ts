@@ -248,7 +248,9 @@ export class MemberChanges implements ClusterMembership {
     await this.#awaitApplied(answer);
   }
 
-  /** Repeats `attempt` while another change is pending, or the new voters are being tested (raft/membership/gate.ts). */
+  /**
+   * Repeats `attempt` while another change is pending, or the new voters are being tested (raft/membership/gate.ts).
+   */
   async #retryChange<Accepted extends Proposed | undefined>(
     change: ServerChange,
     attempt: () => Accepted | ChangeRejection,

@@ -15,8 +15,8 @@ const limits = {
 } as const;
 
 /**
- * Returns the alarms for slow disks, stalled replication and lost entries. Each problem is reported only by the node that observes
- * it. Unreachable peers and leader loss are reported elsewhere.
+ * Returns the alarms for slow disks, stalled replication and lost entries. Each problem is reported only by the node
+ * that observes it. Unreachable peers and leader loss are reported elsewhere.
  */
 export function diagnose(status: RaftStatus): Alarm[] {
   const disk = diskAlarms(status);

@@ -68,7 +68,9 @@ export interface AppendEntries extends Envelope {
    * never to commit entries (freshness.ts).
    */
   readonly commitBound?: number | undefined;
-  /** mokv heartbeats only: the last entry that the leader knows to be committed. It only restricts votes (rollback.ts). */
+  /**
+   * mokv heartbeats only: the last entry that the leader knows to be committed. It only restricts votes (rollback.ts).
+   */
   readonly committed?: LogPosition | undefined;
   /**
    * The disk write latency of the fastest majority of voters. Followers use it as a baseline to decide whether they are

@@ -236,7 +236,9 @@ export class Raft {
     return false;
   }
 
-  /** Returns undefined once the change is known to be able to commit. Until then, repeat the call (membership/gate.ts). */
+  /**
+   * Returns undefined once the change is known to be able to commit. Until then, repeat the call (membership/gate.ts).
+   */
   checkChange(change: ConfigurationChange, now: number): ChangeRejection | undefined {
     advanceClock(this.#state, now);
     const leadership = writable(this.#state);

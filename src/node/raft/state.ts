@@ -224,8 +224,8 @@ export interface Leadership {
   hasCommands: boolean;
   transfer: Transfer | undefined;
   /**
-   * The last no-op that tested the voters' disks, when it was last seen uncommitted, and when each set of voters was last
-   * asked about (membership/gate.ts).
+   * The last no-op that tested the voters' disks, when it was last seen uncommitted, and when each set of voters was
+   * last asked about (membership/gate.ts).
    */
   readonly gate: { index: number; freshAt: number; readonly askedAt: Map<string, number> };
 }

@@ -483,7 +483,9 @@ export class Replica {
     this.#reportConfiguration();
   }
 
-  /** Waits until the node has caught up once, so that the changes that it replays at startup are not reported as new. */
+  /**
+   * Waits until the node has caught up once, so that the changes that it replays at startup are not reported as new.
+   */
   #reportConfiguration(): void {
     if (this.#unreported === undefined || this.freshness.lagMs === undefined) return;
     this.#ports.observer.raftEvent({ type: 'configurationCommitted', ...this.#unreported });

@@ -76,7 +76,9 @@ function repeatCheck(check: () => Promise<void>, { config, log }: NodeParts): ()
   return () => timer.close();
 }
 
-/** Recovery and restore write a snapshot that starts a new configuration. Later snapshots leave only the other signs. */
+/**
+ * Recovery and restore write a snapshot that starts a new configuration. Later snapshots leave only the other signs.
+ */
 async function isRecovered({ config, node, replica }: NodeParts): Promise<boolean> {
   const { snapshotIndex, configurationIndex, cluster } = replica.status();
   if (snapshotIndex === configurationIndex) return true;

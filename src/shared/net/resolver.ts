@@ -59,8 +59,8 @@ export class Resolver {
 
   /**
    * Returns the host's addresses, or rejects with the lookup's error. A successful result younger than `maxAgeMs` is
-   * reused. If the lookup fails or is slow, a caller that verifies who answers gets the previous addresses, however old.
-   * For any other caller, they could lead to a cluster that the name has been moved away from.
+   * reused. If the lookup fails or is slow, a caller that verifies who answers gets the previous addresses, however
+   * old. For any other caller, they could lead to a cluster that the name has been moved away from.
    */
   async resolve(
     host: string,

@@ -152,7 +152,10 @@ export class ConnectionMonitor {
     }
   }
 
-  /** Tries the endpoint that last responded, then the other endpoints, then any server known to the client. Prefers one that has a leader. */
+  /**
+   * Tries the endpoint that last responded, then the other endpoints, then any server known to the client. Prefers one
+   * that has a leader.
+   */
   async #fetchStatus(cluster: ClusterClient, call: CallLimits): Promise<mokv.v1.StatusResponse> {
     const endpoints = this.#session.connection.endpoints.value.map(parseEndpoint);
     for (let attempt = 0; attempt < endpoints.length; attempt += 1) {

@@ -30,30 +30,27 @@ export function findMissingQuorum(
   configuration: Configuration,
 ): QuorumMissing | undefined {
   const voters = votersOf(configuration).map(({ id }) => id);
-  const check = (cause: QuorumMissing['cause'], passes: (voter: ServerId) => boolean) =>
-    hasQuorum(configuration, passes)
-      ? undefined
-      : ({
-          type: 'quorumMissing',
-          cause,
-          voters,
-          missing: voters.filter((id) => !passes(id)),
-        } as const);
+  const reject = (cause: QuorumMissing['cause'], passes: (id: ServerId) => boolean) =>
+    ({
+      type: 'quorumMissing',
+      cause,
+      voters,
+      missing: voters.filter((id) => !passes(id)),
+    }) as const;
   // A node that may not vote yet acknowledges committed entries, but no heartbeats.
   const mayCount = (id: ServerId): boolean => {
     const peer = leadership.peers.get(id);
     return peer === undefined ? id === state.id : isResponsive(state, peer);
   };
-  const absent = check('absent', mayCount);
-  if (absent !== undefined) return absent;
+  if (!hasQuorum(configuration, mayCount)) return reject('absent', mayCount);
   const index = noopFor(state, leadership, voters.join(' '));
   const storedBy = (id: ServerId): number =>
     leadership.peers.get(id)?.matchIndex ?? state.persistence.durableIndex;
-  const behind = check('behind', (id) => mayCount(id) && storedBy(id) >= index);
+  const hasStored = (id: ServerId): boolean => mayCount(id) && storedBy(id) >= index;
+  if (!hasQuorum(configuration, hasStored)) return reject('behind', hasStored);
   // A leader that remains a voter cannot apply the change without its own disk.
   const waitsForOwnDisk = voters.includes(state.id) && storedBy(state.id) < index;
-  const own = { type: 'quorumMissing', cause: 'behind', voters, missing: [state.id] } as const;
-  return behind ?? (waitsForOwnDisk ? own : undefined);
+  return waitsForOwnDisk ? reject('behind', (id) => id !== state.id) : undefined;
 }
 
 /**
