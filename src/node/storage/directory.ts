@@ -49,8 +49,7 @@ export async function prepareDirectory(path: string): Promise<void> {
       throw error;
     },
   );
-  if (firstMade !== undefined) return syncParents(path, firstMade);
-  await rejectForeignLink(path);
+  if (firstMade === undefined) await rejectForeignLink(path);
 }
 
 export async function rejectForeignLink(path: string): Promise<void> {
@@ -66,9 +65,12 @@ export async function rejectForeignLink(path: string): Promise<void> {
   }
 }
 
-async function syncParents(last: string, first: string): Promise<void> {
-  for (let made = last; made.length >= first.length; made = dirname(made)) {
-    await syncPath(dirname(made));
+/** Makes a directory's own name durable. A parent that is unreadable or on a read-only file system is skipped. */
+export async function syncParents(path: string): Promise<void> {
+  for (let child = path; dirname(child) !== child; child = dirname(child)) {
+    await syncPath(dirname(child)).catch((error: unknown) => {
+      if (errnoCodeOf(error) === 'EIO') throw error;
+    });
   }
 }
 

@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncPath } from '../../shared/files/replace-files.ts';
-import { exists, syncFilesIn } from './directory.ts';
+import { exists, syncFilesIn, syncParents } from './directory.ts';
 import { corrupt } from './disk-error.ts';
 import { HighWaterMark } from './high-water-mark.ts';
 import { openLogDatabase } from './log-database.ts';
@@ -45,6 +45,8 @@ export async function finishFirstStart(
   // directory.
   if (await exists(paths.highWater)) await syncPath(paths.dir);
   else await HighWaterMark.create(paths.highWater, markOf(head));
+  // Whoever created the directory, such as a start that was killed, may not have synced it into its parent.
+  await syncParents(paths.dir);
   await writeNodeFile(paths.node, head.nodeId);
 }
 

@@ -1,8 +1,8 @@
 // Verifies that a write is fully synced to disk before it is acknowledged, which kill tests cannot show.
 
 import { spawnSync } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import {
   newDataDirectory,
@@ -49,6 +49,16 @@ it('syncs frames, the head and the directory in order before acknowledging a wri
     ...['open 2 for synced writes', 'sync names', 'frame with zeros to 2', 'roll'],
     ...['sync head', 'sync names', 'remove 1'],
   ]);
+});
+
+it('syncs a data directory that someone else has created into its parents', async (test) => {
+  test.skip(!canRun('strace', 'the tests of system calls', ['strace', 'true']));
+  const parent = await newDataDirectory();
+  const dir = join(parent, 'data');
+  await mkdir(dir, { recursive: true });
+  spawnSync('strace', ['-fy', '-etrace=fsync', `-o${parent}.trace`, ...writeLog, dir]);
+  const trace = await readFile(`${parent}.trace`, 'utf8');
+  for (const path of [parent, dirname(parent)]) expect(trace).toContain(`<${path}>`);
 });
 
 it('does not acknowledge a partial write', async () => {
