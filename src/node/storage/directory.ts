@@ -65,11 +65,14 @@ export async function rejectForeignLink(path: string): Promise<void> {
   }
 }
 
-/** Makes a directory's own name durable. A parent that is unreadable or on a read-only file system is skipped. */
+/** Errors that mean that a sync failed. Others mean that it is impossible, as in an unreadable or read-only parent. */
+const syncFailures: readonly unknown[] = ['EIO', 'ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE'];
+
+/** Fsyncs the ancestors of a directory, which makes its path durable. */
 export async function syncParents(path: string): Promise<void> {
   for (let child = path; dirname(child) !== child; child = dirname(child)) {
     await syncPath(dirname(child)).catch((error: unknown) => {
-      if (errnoCodeOf(error) === 'EIO') throw error;
+      if (syncFailures.includes(errnoCodeOf(error))) throw error;
     });
   }
 }

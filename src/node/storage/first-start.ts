@@ -45,7 +45,7 @@ export async function finishFirstStart(
   // directory.
   if (await exists(paths.highWater)) await syncPath(paths.dir);
   else await HighWaterMark.create(paths.highWater, markOf(head));
-  // Whoever created the directory, such as a start that was killed, may not have synced it into its parent.
+  // An interrupted startup or another program may have created the directory without fsyncing its parent.
   await syncParents(paths.dir);
   await writeNodeFile(paths.node, head.nodeId);
 }
