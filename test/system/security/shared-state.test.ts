@@ -99,8 +99,8 @@ describe('the policy and gossip keys of a managed cluster', () => {
       if (content?.includes(text) || content?.includes(newKey)) holders.push(name);
     }
     expect(holders.sort()).toEqual(['n1', 'n2', 'n3'].map((id) => `${id}/.mokv/gossip.key`));
-    const audits = await Promise.all([n1, n2].map((one) => read(one, 'data/audit.log')));
-    expect(audits.join('')).toMatch(/"node n3".*FetchKeys/);
+    const audits = () => Promise.all([n1, n2].map((one) => read(one, 'data/audit.log')));
+    await eventually(audits).toContainEqual(expect.stringMatching(/"node n3".*FetchKeys/));
   });
 
   it('gives the keys to a member that also has a new address', async () => {
