@@ -80,6 +80,23 @@ const briefObjects = `
   result.collections = profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length;
 `;
 
+/** Keeps a burst of objects, then measures how much short-lived ones from the same literal add to the old space. */
+const afterBurst = `
+  const oldBytes = () =>
+    v8.getHeapSpaceStatistics().find(({ space_name: name }) => name === 'old_space').space_used_size;
+  const allocate = (kept, total) => {
+    const live = new Array(kept);
+    for (let count = 0; count < total; count += 1) live[count % kept] = { count };
+    return live;
+  };
+  globalThis.burst = allocate(4_000_000, 4_000_000);
+  gc();
+  gc();
+  const before = oldBytes();
+  allocate(10, 500_000);
+  result.promoted = oldBytes() - before;
+`;
+
 it('keeps the young generation smaller than V8 would', async () => {
   const load = objects(20_000, 40_000_000);
   const [steady, plain] = await Promise.all([run(load, 4096, 1024), run(load, 4096)]);
@@ -92,6 +109,12 @@ it('keeps the old generation smaller than V8 would', async () => {
   const load = objects(500_000, 8_000_000);
   const [steady, plain] = await Promise.all([run(load, 4096, 1024), run(load, 4096)]);
   expect(steady.old_space).toBeLessThan(plain.old_space * 0.75);
+});
+
+it('keeps short-lived objects out of the old generation after a burst of long-lived ones', async () => {
+  const [steady, plain] = await Promise.all([run(afterBurst, 4096, 1024), run(afterBurst, 4096)]);
+  expect(plain.promoted).toBeGreaterThan(mebibyte);
+  expect(steady.promoted).toBeLessThan(mebibyte / 8);
 });
 
 it('keeps dead buffers within the budget', async () => {

@@ -68,6 +68,9 @@ export function limitHeapGrowth(budget: MemoryBudget): void {
   // scheduled. Unlike the flags for other parallel GC phases, this flag is safe to change after startup, because V8
   // rereads it for each scavenge.
   setFlagsFromString('--no-parallel-scavenge');
+  // If a scavenge happens to find a large batch alive, V8 allocates such objects in the old generation from then on.
+  // There, even the dead ones keep what they refer to alive until a full GC, which makes writes 10-30% more costly.
+  setFlagsFromString('--no-allocation-site-pretenuring');
   const collector = new GarbageCollector();
   const pollBytes = Math.min(limits.pollShare * budget.garbageBytes, limits.pollBytesMax);
   let activeFlags = '';
