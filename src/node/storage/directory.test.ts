@@ -1,7 +1,7 @@
-import { mkdir } from 'node:fs/promises';
-import { afterEach, expect, it } from 'vitest';
+import { mkdir, open } from 'node:fs/promises';
+import { afterEach, expect, it, vi } from 'vitest';
 import { newDataDirectory, removeDataDirectories } from '../../../test/support/data-directory.ts';
-import { writeDataFile } from './directory.ts';
+import { syncParents, writeDataFile } from './directory.ts';
 
 afterEach(removeDataDirectories);
 
@@ -12,4 +12,17 @@ it('says why a data file cannot be replaced', async () => {
     code: 'DISK',
     message: expect.stringContaining('it is a directory'),
   });
+});
+
+it.each([
+  ['EIO', 'rejected'],
+  ['ENOSPC', 'rejected'],
+  ['EINVAL', 'fulfilled'],
+  ['EROFS', 'fulfilled'],
+])('tells a failed fsync of a parent from an impossible one: %s', async (code, status) => {
+  await using handle = await open(import.meta.dirname);
+  using sync = vi.spyOn(Object.getPrototypeOf(handle), 'sync');
+  sync.mockRejectedValue(Object.assign(new Error(code), { code }));
+  expect(await Promise.allSettled([syncParents(import.meta.dirname)])).toMatchObject([{ status }]);
+  expect(sync).toHaveBeenCalled();
 });
