@@ -1,6 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { until } from '../../../test/support/poll.ts';
 import { startSource } from '../../../test/support/tui/start-source.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 
 it('knows the owner of a lease that joins a lock queue during the poll', async () => {
   const { store, client } = startSource({ type: 'viewChosen', view: 'events' });
@@ -40,7 +41,7 @@ it('finds locks through mokv and etcd leases, each held by its oldest key', asyn
     if (isVisible)
       client.granted.push({ id: leaseId, owner: 'ops', keysCount: 1, keys: [key], ...times });
   }
-  const startedMs = Date.now();
+  const startedMs = steadyTimeMs();
   store.dispatch({ type: 'viewChosen', view: 'locks' });
   const { locks, leases } = await until('the locks', () => store.getState().leases.latest?.value);
   expect(locks.map(({ key, place, lease }) => [key, place, lease?.owner])).toEqual([
