@@ -28,10 +28,6 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`edit` saves invalid JSON over a JSON object or array. From a shell, it asks only in strict mode',
     '`--no-validate`',
   ],
-  'leading-slash': [
-    '`set /a` in the interactive REPL creates a key although `a` exists',
-    '`--` before the key',
-  ],
   'folder-as-key': [
     '`delete`, `edit`, `copy`, `rename` or `retention purge` takes a folder such as `a/` for one key',
     '`--` before the key; for `delete`, `--if-exists`',
@@ -135,12 +131,10 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   ],
 };
 
-const kinds = { 'wrong-result': 'wrong result', 'data-loss': 'data loss', mistake: 'mistake' };
-
 export function safetyChecksPage(): string {
   const rows = Object.entries(safetyChecks).map(([check, kind]) => [
     code(check),
-    kinds[kind],
+    kind,
     ...descriptions[check as SafetyCheck],
   ]);
   return `# Safety checks

@@ -2,61 +2,59 @@ import { MokvError } from './errors.ts';
 import type { Hint } from './text/hint.ts';
 
 /**
- * The safety checks by code, with what is at stake. Codes are stable. scripts/reference/safety-checks.ts describes each.
+ * The safety checks by code. Codes are stable. scripts/reference/safety-checks.ts describes each.
  *
- * - `wrong-result`: the call cannot have been meant, so it is always refused.
- * - `mistake`: it may have been meant. mokv warns, and refuses in strict mode. Only the REPL, `top` and `edit` ask.
- * - `data-loss`: like `mistake`, but --quiet does not hide the warning.
+ * - `refuse`: the call would lose data or give a wrong result. The REPL, `top` and `edit` may ask instead.
+ * - `warn`: the call is harmless. Only strict mode refuses it.
  */
 export const safetyChecks = {
   // Keys
-  'empty-input': 'data-loss',
-  'flag-as-value': 'data-loss',
-  'ignored-condition': 'wrong-result',
-  'unused-flag': 'mistake',
-  assignment: 'mistake',
-  'lost-quotes': 'mistake',
-  'broken-json': 'mistake',
-  'leading-slash': 'mistake',
-  'folder-as-key': 'mistake',
-  'literal-wildcard': 'mistake',
-  'ambiguous-time': 'mistake',
-  'clock-skew': 'wrong-result',
-  'shell-syntax': 'data-loss',
-  'shell-operator': 'wrong-result',
+  'empty-input': 'refuse',
+  'flag-as-value': 'refuse',
+  'ignored-condition': 'refuse',
+  'unused-flag': 'warn',
+  assignment: 'warn',
+  'lost-quotes': 'refuse',
+  'broken-json': 'refuse',
+  'folder-as-key': 'refuse',
+  'literal-wildcard': 'refuse',
+  'ambiguous-time': 'refuse',
+  'clock-skew': 'refuse',
+  'shell-syntax': 'refuse',
+  'shell-operator': 'refuse',
 
   // Trees
-  'wrong-list-item': 'wrong-result',
-  'inherited-fields': 'data-loss',
-  'list-leftovers': 'mistake',
-  'sibling-tree': 'wrong-result',
-  'ambiguous-prefix': 'data-loss',
-  'partial-export': 'data-loss',
-  'partial-rename': 'data-loss',
-  'empty-backup': 'wrong-result',
+  'wrong-list-item': 'refuse',
+  'inherited-fields': 'refuse',
+  'list-leftovers': 'refuse',
+  'sibling-tree': 'refuse',
+  'ambiguous-prefix': 'refuse',
+  'partial-export': 'refuse',
+  'partial-rename': 'refuse',
+  'empty-backup': 'refuse',
 
   // Files
-  'ambiguous-format': 'mistake',
-  'ambiguous-value': 'data-loss',
-  'joined-prefix': 'mistake',
-  'unused-anchor': 'data-loss',
-  'readable-files': 'wrong-result',
+  'ambiguous-format': 'refuse',
+  'ambiguous-value': 'refuse',
+  'joined-prefix': 'refuse',
+  'unused-anchor': 'refuse',
+  'readable-files': 'refuse',
 
   // Programs
-  'empty-prefix': 'mistake',
-  'dir-in-use': 'data-loss',
-  'folder-as-file': 'mistake',
-  'shadowed-variable': 'mistake',
-  'template-type': 'mistake',
-  'template-map': 'mistake',
-  'program-argument': 'mistake',
+  'empty-prefix': 'warn',
+  'dir-in-use': 'refuse',
+  'folder-as-file': 'refuse',
+  'shadowed-variable': 'warn',
+  'template-type': 'warn',
+  'template-map': 'warn',
+  'program-argument': 'refuse',
 
   // Clusters
-  'password-in-name': 'mistake',
-  'separate-rotation': 'mistake',
-  'outdated-credentials': 'mistake',
-  'empty-setting': 'data-loss',
-} as const satisfies Record<string, 'wrong-result' | 'data-loss' | 'mistake'>;
+  'password-in-name': 'refuse',
+  'separate-rotation': 'refuse',
+  'outdated-credentials': 'warn',
+  'empty-setting': 'refuse',
+} as const satisfies Record<string, 'refuse' | 'warn'>;
 
 export type SafetyCheck = keyof typeof safetyChecks;
 
@@ -69,6 +67,10 @@ export interface Risk {
   readonly hint: Hint;
   /** What the call changes, if that is not the selected cluster. */
   readonly target?: string;
+}
+
+export function isHarmful({ check }: Risk): boolean {
+  return safetyChecks[check] === 'refuse';
 }
 
 export function describeRisk({ check, message }: Risk): string {

@@ -1,7 +1,24 @@
-import { describeRestriction } from '../../client/keys/key-range.ts';
+import { describeRestriction, rejectIfRestricted } from '../../client/keys/key-range.ts';
 import type { KeyRange, RestrictionListener } from '../../client/kv-api.ts';
-import type { CommandContext } from '../framework/command-context.ts';
+import { flag } from '../framework/arguments/flags.ts';
+import type { CommandContext, LocalRun } from '../framework/command-context.ts';
 import { formatStderrMessage } from '../framework/output/output.ts';
+
+export const allowPartialFlag = flag(
+  '--allow-partial',
+  'continue with only the keys that you have permission to read',
+);
+
+/** For a result that stands for the whole range: fails with PERMISSION_DENIED, or warns with --allow-partial. */
+export function requireWholeRange(
+  run: LocalRun<typeof allowPartialFlag>,
+  range: KeyRange,
+  consequence: string,
+): RestrictionListener {
+  if (run.options.allowPartial) return warnIfRestricted(run, range, consequence);
+  const hint = 'select only keys that you can read, or add --allow-partial to accept that';
+  return rejectIfRestricted(range, consequence, hint);
+}
 
 /** Warns once, even with --quiet, so a partial result is never mistaken for a complete one. */
 export function warnIfRestricted(

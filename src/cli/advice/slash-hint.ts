@@ -3,12 +3,10 @@ import { hasKey } from '../../client/keys/read-keys.ts';
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { orFailure } from '../../shared/failures.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { quoteOrPlaceholder } from '../../shared/text/shell-word.ts';
 import { asFolder } from '../../terminal/key-path.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
-import type { CommandContext, Run } from '../framework/command-context.ts';
+import type { CommandContext } from '../framework/command-context.ts';
 import { keyToPaste } from '../framework/output/key-to-paste.ts';
 
 /**
@@ -29,18 +27,6 @@ export async function slashHint(
       return existsHint(context, other, range.prefix ?? other);
   }
   return undefined;
-}
-
-/** In the interactive REPL, `/` looks like the root. Detects a new key `/a` where `a` exists. */
-export async function slashVariantRisk(run: Run, key: string): Promise<Risk | undefined> {
-  if (!run.folder?.isTyped || !/^\/./s.test(key)) return undefined;
-  const twin = key.slice(1);
-  const [hasTwin, exists] = await withClient(run, (client, call) =>
-    Promise.all([twin, key].map((one) => orFailure(hasKey(client, singleKeyRange(one), call)))),
-  );
-  if (hasTwin !== true || exists !== false) return undefined;
-  const hint = `${existsHint(run, twin, twin)}; if you mean it, put -- before the key`;
-  return { check: 'leading-slash', message: `this creates a new key ${quoted(key)}`, hint };
 }
 
 function existsHint(context: CommandContext, name: string, found: string): string {

@@ -7,7 +7,6 @@ import type { InputLine } from '../../shared/files/input.ts';
 import { parseJsonRecord } from '../../shared/formats/json.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
-import { commonPrefix } from '../../shared/text/common-prefix.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { hasBareJson, splitText } from '../../terminal/shell-words.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
@@ -32,7 +31,6 @@ import {
 import { warnOrRefuse } from '../framework/safety.ts';
 import { isMarker, setMarker } from './shared/keys/marker-keys.ts';
 import { parseOperation, type SingleOperation } from './shared/keys/parse-operation.ts';
-import { printUndoHint } from './shared/undo-hint.ts';
 
 export const command = defineCommand({
   sentence: 'Run many independent operations concurrently; --timeout applies to each.',
@@ -78,7 +76,6 @@ const limits = {
 /** Runs operations concurrently and prints their results in input order. */
 async function runBatch(run: Run, file: string | undefined): Promise<void> {
   const printer = new ResultPrinter(run);
-  const overwrite = { revision: 0, prefix: '' };
   await withClient(run, async (client, limited) => {
     // Ignore errors here: if the cluster is unavailable, each operation reports its own failure.
     const all = await inChangeset(client, limited).catch(() => limited);
@@ -89,8 +86,7 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {
         const operation = parseLine(line);
-        const risk = findLostQuotes(line);
-        warnOrRefuse(run, risk);
+        warnOrRefuse(run, findLostQuotes(line));
         const { key } = operation;
         if (markers.has(key)) await markers.get(key);
         const call = { ...all, perfDeadline: performance.now() + run.options.timeout };
@@ -99,17 +95,11 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
           result = result.finally(() => markers.delete(key));
           markers.set(key, result);
         }
-        void result.then((done) => {
-          if (!risk || done.type !== 'set' || done.created) return;
-          overwrite.prefix = overwrite.revision ? commonPrefix([overwrite.prefix, key]) : key;
-          overwrite.revision = done.revision;
-        });
         open.push(printer.print(line.number, operation, result));
         if (open.length >= limits.inFlightMax) await open.shift();
       }
     } finally {
       await printer.end();
-      await printUndoHint(run, overwrite);
     }
   });
   if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { valueFields } from '../../shared/keys/key-json.ts';
-import { describeRisk, safetyChecks } from '../../shared/safety-checks.ts';
+import { describeRisk, isHarmful } from '../../shared/safety-checks.ts';
 import type { PlannedChange } from '../../trees/plan/plan.ts';
 import { compareTrees, readSource } from '../../trees/plan/plan-copy.ts';
 import type { FilePlan } from '../../trees/plan/plan-file.ts';
@@ -69,8 +69,7 @@ async function diff(
   await printResult(run, { text: formatSummary(plan, 'planned'), record });
   for (const risk of plan.risks ?? []) {
     // Only applying the plan would give a wrong result, so diff still exits with 4.
-    if (safetyChecks[risk.check] !== 'wrong-result' || isStrict(run.environment))
-      warnOrRefuse(run, risk);
+    if (!isHarmful(risk) || isStrict(run.environment)) warnOrRefuse(run, risk);
     else noteWriter(run)(describeRisk(risk), risk.hint);
   }
   if (plan.changes.length > 0) throw new ReportedExit(4);

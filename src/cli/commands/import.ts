@@ -18,7 +18,6 @@ import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { printResult, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
 import { checkSafety, warnOrRefuse } from '../framework/safety.ts';
-import { printUndoHint } from './shared/undo-hint.ts';
 
 const flags = [
   flag('--prefix <prefix>', 'prefix to prepend to every key'),
@@ -87,7 +86,6 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
       throw failure ?? error;
     });
   }).finally(() => progress.end());
-  if (!dryRun && !ifAbsent && sent > 0) await printUndoHint(run, { ...result, prefix });
   await print(run, result, reader.leased.count);
   for (const note of reader.notes()) await printWarning(run, note);
   reader.rejectBinaryKeys();

@@ -6,7 +6,6 @@ import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { advice, type Hint, mokvCommand, sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { slashVariantRisk } from '../advice/slash-hint.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import {
   argument,
@@ -30,7 +29,6 @@ import { formatWriteResult, isJson, printNote, printResult } from '../framework/
 import { printValue } from '../framework/output/value-output.ts';
 import { checkSafety, isLiteral } from '../framework/safety.ts';
 import type { KeyOperation } from '../framework/traits.ts';
-import { printUndoHint } from './shared/undo-hint.ts';
 
 const flags = [
   flag('--base64', 'decode the value from Base64'),
@@ -103,7 +101,6 @@ async function set(run: Run<typeof flags>, key: string, typed: string | undefine
   const result = await withClient(run, (client, call) =>
     client.set(key, value, { ...call, ...setOptions }),
   );
-  if (!result.created) await printUndoHint(run, { revision: result.revision, key });
   await print(run, key, result);
 }
 
@@ -123,12 +120,7 @@ async function spellingRisk(run: Run, key: string, typed = ''): Promise<Risk | u
     const hint = "use 'mokv batch' to set multiple keys, or put -- before the key if you mean it";
     return { check: 'assignment', message: `this sets a single key named ${quoted(key)}`, hint };
   }
-  if (/^\{\w+:.*\}$/.test(typed)) {
-    const message = 'the shell may have removed double quotes from the value';
-    const hint = advice`for JSON, use single quotes: ${suggest(run.parsed, relativeKeyPath(run, key), '{"a":1}')}; if you mean it, put -- before the value`;
-    return { check: 'lost-quotes', message, hint };
-  }
-  return slashVariantRisk(run, key);
+  return undefined;
 }
 
 /** Whether the text looks like `name=value`, excluding Base64 padding and URL query strings. */

@@ -3,7 +3,6 @@ import type { AnyTransaction, TxnResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
-import { commonPrefix } from '../../shared/text/common-prefix.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument } from '../framework/arguments/flags.ts';
@@ -25,7 +24,6 @@ import {
 } from '../framework/output/output.ts';
 import { checkSafety } from '../framework/safety.ts';
 import { txnWithMarkers } from './shared/keys/marker-keys.ts';
-import { printUndoHint } from './shared/undo-hint.ts';
 
 export const command = defineCommand({
   sentence: 'Run an atomic compare/then/else transaction.',
@@ -68,11 +66,6 @@ async function txn(run: Run<typeof requestIdFlag>, file: string | undefined): Pr
   const result = await withClient(run, (client, call) =>
     txnWithMarkers(client, transaction, { ...call, requestId }),
   );
-  if (result.results.some((one) => one.type === 'set' && !one.created)) {
-    const operations = result.succeeded ? transaction.success : transaction.failure;
-    const keys = operations.map((one) => ('key' in one ? one.key : (one.range.prefix ?? '')));
-    await printUndoHint(run, { revision: result.revision, prefix: commonPrefix(keys) });
-  }
   await print(run, transaction, result);
   await warnAboutNoOps(run, transaction, result);
   if (result.succeeded) return;

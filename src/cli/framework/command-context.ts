@@ -50,8 +50,6 @@ export interface CommandContext {
   readonly clients?: ClientPool;
   /** Set while a command that connects to a cluster runs. */
   readonly expiry?: ExpiryWarnings;
-  /** The risks that the running command has warned about, with nobody there to ask. */
-  readonly warnings?: Risk[];
   /** Prompts the user. Set only in the dashboard, which owns the terminal. */
   readonly ask?: (question: string) => Promise<string>;
   /** Receives errors, warnings and results as data. Set only in the dashboard, which builds its dialogs from them. */

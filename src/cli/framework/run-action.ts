@@ -45,8 +45,7 @@ export function createRun(context: CommandContext, parsed: ParsedCommand): Local
   const options = { ...command?.opts<OutputOptions & { strict?: true }>(), timeoutSource };
   // The REPL and the dashboard pass their environment on to the commands that they run.
   const environment = { ...context.environment, ...(options.strict && { strict: 'true' }) };
-  const warnings = [...(context.warnings ?? [])];
-  return Object.assign(withOptions(context, options), { parsed, environment, warnings });
+  return Object.assign(withOptions(context, options), { parsed, environment });
 }
 
 /** A flag's parser cannot ask or warn, so it returns its risk with the value. */

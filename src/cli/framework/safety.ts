@@ -1,4 +1,4 @@
-import { describeRisk, type Risk, refusal, safetyChecks } from '../../shared/safety-checks.ts';
+import { describeRisk, isHarmful, type Risk, refusal } from '../../shared/safety-checks.ts';
 import { targetLine } from '../../terminal/target-line.ts';
 import { type ConfirmOptions, confirm } from './arguments/confirm.ts';
 import type { CommandContext, LocalRun } from './command-context.ts';
@@ -8,33 +8,30 @@ import { formatStderrMessage } from './output/output.ts';
 type CheckedRun = LocalRun<Partial<ConfirmOptions> & { readonly dryRun?: boolean | undefined }>;
 
 /**
- * Applies the rule in shared/safety-checks.ts: rejects if the command must not continue. An answer in the REPL can take
- * long, so start the deadline of later requests afterward.
+ * Like `warnOrRefuse`, but asks instead of refusing if a person is typing. An answer can take long, so start the
+ * deadline of later requests afterward.
  */
 export async function checkSafety(
   run: CheckedRun,
   ...risks: readonly (Risk | undefined)[]
 ): Promise<void> {
-  warnOrRefuse(run, ...risks);
-  const risk = risks.find(Boolean);
-  if (risk && isInteractive(run) && canAsk(run))
-    await confirm(run, 'Continue?', risk.target && targetLine(risk.target));
+  const harmful = risks.find((risk) => risk && isHarmful(risk));
+  if (!harmful || !canAsk(run) || isStrict(run.environment)) return warnOrRefuse(run, ...risks);
+  for (const risk of risks) if (risk) warn(run, risk);
+  await confirm(run, 'Continue?', harmful.target && targetLine(harmful.target));
 }
 
-/** Like `checkSafety`, for a command that asks its own question next, or runs unattended. */
+/** Applies the rule in shared/safety-checks.ts: throws if the command must not continue. */
 export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefined)[]): void {
   const found = risks.filter((risk) => risk !== undefined);
-  const refused =
-    found.find(({ check }) => safetyChecks[check] === 'wrong-result') ??
-    found.find(() => isStrict(run.environment));
+  const refused = found.find(isHarmful) ?? found.find(() => isStrict(run.environment));
   if (refused) throw refusal(refused);
-  for (const risk of found) {
-    run.onReport?.({ type: 'warning', message: risk.message });
-    // Even with --quiet, a question must not come without its warning.
-    if (run.options.quiet && safetyChecks[risk.check] === 'mistake' && !canAsk(run)) continue;
-    if (!isInteractive(run)) run.warnings?.push(risk);
-    run.stderr.write(formatStderrMessage(describeRisk(risk), risk.hint, run.environment.program));
-  }
+  if (!run.options.quiet) for (const risk of found) warn(run, risk);
+}
+
+function warn({ onReport, stderr, environment }: CommandContext, risk: Risk): void {
+  onReport?.({ type: 'warning', message: risk.message });
+  stderr.write(formatStderrMessage(describeRisk(risk), risk.hint, environment.program));
 }
 
 /** After `--`, the user means the words as typed, which silences the checks of what they look like. */
@@ -50,8 +47,7 @@ function isInteractive({ folder, ask, parsed }: CommandContext): boolean {
 /** A question on a redirected stderr would be invisible. The dashboard has its own way to ask. */
 export function canAsk(run: CheckedRun): boolean {
   const { options, parsed } = run;
-  // `input` is undefined for a command that has no question of its own.
-  if (options.yes || options.dryRun || !(options.input ?? isInteractive(run))) return false;
+  if (options.yes || options.dryRun || options.input === false || !isInteractive(run)) return false;
   if (parsed && !parsed.traits.changesData) return false;
   return run.stdin.isTTY === true && (run.stderr.isTTY === true || run.ask !== undefined);
 }

@@ -1,7 +1,6 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
-import { commonPrefix } from '../../../shared/text/common-prefix.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { type Move, moveKey } from '../../../trees/plan/move-key.ts';
@@ -15,7 +14,6 @@ import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 import { checkSafety, isLiteral } from '../../framework/safety.ts';
 import { outcomeSchema } from '../shared/trees/plan-output.ts';
 import { rejectTreeFlags } from '../shared/trees/tree-flags.ts';
-import { printUndoHint } from '../shared/undo-hint.ts';
 import { copyFlags, copyTree, type MoveOptions, renameFlags, renameTree } from './move-tree.ts';
 
 const treeHelp = `With -r, prints a plan, prompts before replacing or deleting keys, and fails if any of them is
@@ -97,8 +95,6 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
       },
     ),
   );
-  const changed = request.keepsSource ? { key: to } : { prefix: commonPrefix([from, to]) };
-  if (!created) await printUndoHint(run, { revision, ...changed });
   const record = { from, key: to, rev: revision, created };
   await printResult(run, { text: formatWriteResult(revision), record });
   if (!created) await printNote(run, `${quoted(to)} was replaced`);

@@ -1,5 +1,4 @@
 import { limits } from '../../../../shared/keys/size-limits.ts';
-import { commonPrefix } from '../../../../shared/text/common-prefix.ts';
 import { count, formatBytes } from '../../../../shared/text/quantity.ts';
 import { type Plan, type PlannedChange, splitPlan } from '../../../../trees/plan/plan.ts';
 import { writeParts } from '../../../../trees/plan/write-plan.ts';
@@ -9,7 +8,6 @@ import { noteFlag } from '../../../framework/arguments/write-options.ts';
 import type { Run } from '../../../framework/command-context.ts';
 import { printWarning } from '../../../framework/output/output.ts';
 import { checkSafety, warnOrRefuse } from '../../../framework/safety.ts';
-import { printUndoHint } from '../undo-hint.ts';
 import { printOutcome, printPlan } from './plan-output.ts';
 import { withTreeContext } from './tree-context.ts';
 
@@ -68,11 +66,6 @@ export async function applyPlan(
   const needsQuestion = steps.length > 0 && steps.every((step) => step.question === undefined);
   await (needsQuestion ? checkSafety : warnOrRefuse)(run, ...(plan.risks ?? []));
   const rev = run.options.dryRun ? undefined : await executeSteps(steps, whole.changes.length);
-  // After a rename across clusters, a revert in one of them would delete the only copy of the keys.
-  if (rev && !afterwards && plan.changes.some(({ action }) => action !== 'create')) {
-    const prefix = commonPrefix(plan.changes.map(({ key }) => key));
-    await printUndoHint(run, { revision: rev, prefix });
-  }
   await printOutcome(run, whole, { rev, revisions }, details);
 }
 
