@@ -48,6 +48,8 @@ export interface SnapshotContents {
   readonly origin: SnapshotOrigin;
   /** Empty if the cluster had no ID, or if the release did not record it. */
   readonly clusterId: string;
+  /** False up to 0.6.0, where a leased key looks like a key with a TTL. */
+  readonly marksLeases: boolean;
   readonly fileBytes: number;
   readonly keyBytes: number;
   readonly valueBytes: number;
@@ -282,6 +284,7 @@ class RecordCounter {
   );
   #declaredKeys: number | undefined;
   #clusterId = '';
+  #marksLeases = false;
   #keys = 0;
   #keyBytes = 0;
   #valueBytes = 0;
@@ -314,6 +317,7 @@ class RecordCounter {
     }
     return {
       clusterId: this.#clusterId,
+      marksLeases: this.#marksLeases,
       keyBytes: this.#keyBytes,
       valueBytes: this.#valueBytes,
       expiringKeys: this.#expiringKeys,
@@ -330,6 +334,7 @@ class RecordCounter {
       if (!record.header) throw corruptFileError(this.#path, 'missing header record');
       this.#declaredKeys = record.header.keys ?? 0;
       this.#clusterId = record.header.clusterId ?? '';
+      this.#marksLeases = record.header.marksLeases ?? false;
       this.#subjects = record.header.subjects?.subjects ?? [];
       return;
     }

@@ -14654,6 +14654,9 @@ export namespace mokv {
 
             /** SnapshotRecord stagedKept */
             stagedKept?: (Uint8Array|null);
+
+            /** SnapshotRecord formerLeaseId */
+            formerLeaseId?: (number|null);
         }
 
         /** Represents a SnapshotRecord. */
@@ -14721,6 +14724,9 @@ export namespace mokv {
 
             /** SnapshotRecord stagedKept. */
             stagedKept?: (Uint8Array|null);
+
+            /** SnapshotRecord formerLeaseId. */
+            formerLeaseId: number;
 
             /**
              * Creates a new SnapshotRecord instance using the specified properties.
@@ -15056,6 +15062,9 @@ export namespace mokv {
 
             /** SnapshotHeader restores */
             restores?: (number|null);
+
+            /** SnapshotHeader marksLeases */
+            marksLeases?: (boolean|null);
         }
 
         /** Represents a SnapshotHeader. */
@@ -15141,6 +15150,9 @@ export namespace mokv {
 
             /** SnapshotHeader restores. */
             restores: number;
+
+            /** SnapshotHeader marksLeases. */
+            marksLeases: boolean;
 
             /**
              * Creates a new SnapshotHeader instance using the specified properties.

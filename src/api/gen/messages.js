@@ -41056,6 +41056,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IStagedLease|null} [stagedLease] SnapshotRecord stagedLease
              * @property {Uint8Array|null} [kept] SnapshotRecord kept
              * @property {Uint8Array|null} [stagedKept] SnapshotRecord stagedKept
+             * @property {number|null} [formerLeaseId] SnapshotRecord formerLeaseId
              */
 
             /**
@@ -41224,6 +41225,14 @@ export const mokv = $root.mokv = (() => {
              */
             SnapshotRecord.prototype.stagedKept = null;
 
+            /**
+             * SnapshotRecord formerLeaseId.
+             * @member {number} formerLeaseId
+             * @memberof mokv.v1.SnapshotRecord
+             * @instance
+             */
+            SnapshotRecord.prototype.formerLeaseId = 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -41305,6 +41314,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 37, wireType 2 =*/298).bytes(message.kept);
                 if (message.stagedKept != null && $Object.hasOwnProperty.call(message, "stagedKept"))
                     writer.uint32(/* id 38, wireType 2 =*/306).bytes(message.stagedKept);
+                if (message.formerLeaseId != null && $Object.hasOwnProperty.call(message, "formerLeaseId"))
+                    writer.uint32(/* id 39, wireType 0 =*/312).uint64(message.formerLeaseId);
                 return writer;
             };
 
@@ -41457,6 +41468,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.stagedKept = reader.bytes();
+                            continue;
+                        }
+                    case 39: {
+                            if (wireType !== 0)
+                                break;
+                            message.formerLeaseId = reader.uint64();
                             continue;
                         }
                     }
@@ -42145,6 +42162,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [isContinuous] SnapshotHeader isContinuous
              * @property {mokv.v1.ILeasedSpans|null} [leased] SnapshotHeader leased
              * @property {number|null} [restores] SnapshotHeader restores
+             * @property {boolean|null} [marksLeases] SnapshotHeader marksLeases
              */
 
             /**
@@ -42363,6 +42381,14 @@ export const mokv = $root.mokv = (() => {
             SnapshotHeader.prototype.restores = 0;
 
             /**
+             * SnapshotHeader marksLeases.
+             * @member {boolean} marksLeases
+             * @memberof mokv.v1.SnapshotHeader
+             * @instance
+             */
+            SnapshotHeader.prototype.marksLeases = false;
+
+            /**
              * Creates a new SnapshotHeader instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SnapshotHeader
@@ -42441,6 +42467,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.LeasedSpans.encode(message.leased, writer.uint32(/* id 27, wireType 2 =*/218).fork(), _depth + 1).ldelim();
                 if (message.restores != null && $Object.hasOwnProperty.call(message, "restores"))
                     writer.uint32(/* id 28, wireType 0 =*/224).uint32(message.restores);
+                if (message.marksLeases != null && $Object.hasOwnProperty.call(message, "marksLeases"))
+                    writer.uint32(/* id 29, wireType 0 =*/232).bool(message.marksLeases);
                 return writer;
             };
 
@@ -42631,6 +42659,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.restores = reader.uint32();
+                            continue;
+                        }
+                    case 29: {
+                            if (wireType !== 0)
+                                break;
+                            message.marksLeases = reader.bool();
                             continue;
                         }
                     }

@@ -14,7 +14,9 @@ export interface Backup {
   readonly origin: SnapshotOrigin;
   /** Empty if the backup does not record its cluster. */
   readonly clusterId: string;
-  /** In byte order. A key that had a lease has only the lease's expiration time. */
+  /** False up to 0.6.0, where a leased key has no `leaseId` and looks like a key with a TTL. */
+  readonly marksLeases: boolean;
+  /** In byte order. A key that had a lease also has the lease's expiration time. */
   readonly items: readonly Item[];
 }
 

@@ -50,7 +50,7 @@ describe('revert --from-backup', () => {
     const { stdout } = await revert('--prefix c/ -yj');
     expect(JSON.parse(stdout).left_out).toEqual([
       { key: 'c/held', reason: 'has a lease' },
-      { key: 'c/released', reason: 'had a TTL' },
+      { key: 'c/released', reason: 'had a lease' },
     ]);
     expect(await values()).toEqual({ ...changed, 'c/held': '1' });
   });

@@ -32,8 +32,7 @@ export async function readBackup(
   };
   const progress = createProgress(run, { label: 'reading', unit: 'bytes' });
   try {
-    const { origin, clusterId } = await readSnapshot(openInput(run, file), progress.add, onKey);
-    return { origin, clusterId, items };
+    return { ...(await readSnapshot(openInput(run, file), progress.add, onKey)), items };
   } catch (error) {
     throw hasCode(error, 'CORRUPT') ? wrapError(error, { code: 'UNHEALTHY' }) : error;
   } finally {
@@ -43,8 +42,8 @@ export async function readBackup(
 
 /** Copies the bytes, which would otherwise keep their whole chunk of the file in memory. */
 function toItem(key: string, record: mokv.v1.SnapshotRecord): Item {
-  const { createRevision, modRevision, version } = record;
+  const { createRevision, modRevision, version, formerLeaseId: leaseId } = record;
   const raw = isUtf8(record.key) ? {} : { rawKey: Buffer.from(record.key) };
   const [value, expiresAtMs] = [Buffer.from(record.value), record.expiresAtMs || undefined];
-  return { key, value, createRevision, modRevision, version, expiresAtMs, leaseId: 0, ...raw };
+  return { key, value, createRevision, modRevision, version, expiresAtMs, leaseId, ...raw };
 }

@@ -36,8 +36,13 @@ const limits = {
 /** Upper bound on the size of a key packed with `noItem`. */
 const noItemBytesMax = sizes.keyBytesMax + numbersBytesMax;
 
-/** The encoded protobuf field tags for SnapshotRecord.staged and StagedKey.expires_at_ms. */
-const tags = { staged: 0x11a, stagedExpiry: 0x18 } as const;
+/** The encoded protobuf field tags for SnapshotRecord.staged and former_lease_id, and StagedKey.expires_at_ms. */
+const tags = { staged: 0x11a, formerLease: 0x138, stagedExpiry: 0x18 } as const;
+
+/** The size of the field that a backup appends to the record of a leased key. */
+export function formerLeaseBytes(leaseId: number): number {
+  return varintBytes(tags.formerLease) + varintBytes(leaseId);
+}
 
 /**
  * Format 2 adds the cluster identity, format 3 adds the state for the etcd API (cluster version 4), and format 4 adds
@@ -133,6 +138,7 @@ export function* drainKeys(view: StoreView): Generator<Uint8Array, void, undefin
       appliedHash: Number(appliedHash),
       clusterId: cluster?.id ?? '',
       subjects: toBackupSubjects(view.subjects),
+      marksLeases: true,
       ...retentionFields(view),
     },
   });
@@ -164,8 +170,9 @@ function* itemChunks(
 
   function* oneByOne(end: number): Generator<Uint8Array, void, undefined> {
     for (let position = first; position < end; position += 1) {
-      if (cursor.moveTo(position).leaseId !== 0) changeLeased?.(cursor);
-      chunks.addItem(cursor);
+      const { leaseId } = cursor.moveTo(position);
+      if (leaseId !== 0) changeLeased?.(cursor);
+      chunks.addItem(cursor, changeLeased ? leaseId : 0);
       if (chunks.hasFullChunk) yield* chunks.full();
     }
   }
@@ -211,9 +218,12 @@ class ChunkBuilder {
     this.#records += slots.length;
   }
 
-  addItem(record: KeyRecord): void {
-    this.#reserve(record.writtenBytesMax);
-    this.#end(record.write(this.#chunk, this.#used + lengthBytes));
+  addItem(record: KeyRecord, formerLeaseId: number): void {
+    this.#reserve(record.writtenBytesMax + (formerLeaseId && formerLeaseBytes(formerLeaseId)));
+    const chunk = this.#chunk;
+    const end = record.write(chunk, this.#used + lengthBytes);
+    if (formerLeaseId === 0) this.#end(end);
+    else this.#end(writeVarint(chunk, writeVarint(chunk, end, tags.formerLease), formerLeaseId));
   }
 
   /**

@@ -4,6 +4,7 @@ import {
   arbitraryAnyCommand,
   arbitraryBatches,
 } from '../../../../test/support/kv/arbitrary-commands.ts';
+import { restoreOf } from '../../../../test/support/kv/past-model.ts';
 import { applyBatches, contentOf, raiseVersion } from '../../../../test/support/kv/store-model.ts';
 import { scaledRuns } from '../../../../test/support/run-length.ts';
 import { api, mokv } from '../../../api/gen/messages.js';
@@ -209,6 +210,9 @@ describe('a backup', () => {
     expect([...saved.entries()].map(([, item]) => item.expiresAtMs)).toEqual([
       0, 109, 105, 102, 105,
     ]);
+    expect([...saved.entries()].map(([, item]) => item.leaseId)).toEqual([0, 0, 0, 0, 0]);
+    const [stage] = restoreOf(store.view());
+    expect(stage, 'every key stays encoded').toMatchObject({ keys: [] });
   });
 });
 

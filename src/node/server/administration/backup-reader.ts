@@ -12,7 +12,7 @@ import { readStagedLease } from '../../kv/commands/command-message.ts';
 import { checkSizes, StagedRecordsWriter } from '../../kv/commands/staged-records.ts';
 import { restoredCoverage } from '../../kv/restored-coverage.ts';
 import { decodeRetained } from '../../kv/retention/retained-record.ts';
-import { validateSnapshotFormat } from '../../kv/snapshot/snapshot-writer.ts';
+import { formerLeaseBytes, validateSnapshotFormat } from '../../kv/snapshot/snapshot-writer.ts';
 import { readStamp } from '../../kv/stamp.ts';
 import {
   encodedSubjectsBytes,
@@ -82,11 +82,12 @@ export class BackupReader {
   readonly #splitter = new RecordSplitter((bytes, start, end) => {
     this.#batchRecords += 1;
     this.#batchBytes += lengthBytes + end - start;
-    if (this.hasRecords && this.#header && this.#record.read(bytes, start, end)) {
-      this.#records.add(this.#record);
-      this.#count(this.#record);
-    } else
-      this.#accept(mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes.subarray(start, end))));
+    if (this.#acceptEncoded(bytes, start, end)) return;
+    const record = mokv.v1.SnapshotRecord.decode(StrictReader.over(bytes.subarray(start, end)));
+    // Without its last field, a leased key is an ordinary record. One decoded key would end the nodes' bulk load.
+    const leaseId = record.formerLeaseId;
+    if (!(leaseId && this.#acceptEncoded(bytes, start, end - formerLeaseBytes(leaseId))))
+      this.#accept(record);
   });
   #header: mokv.v1.SnapshotHeader | undefined;
   #batch: Batch = { keys: [], leases: [], kept: [] };
@@ -140,6 +141,13 @@ export class BackupReader {
     const { subjects } = readSubjects(this.#header.subjects ?? {});
     const trust = readTrust(this.#header.subjects?.trust);
     return { clusterId, revision, keys, leases: this.#leases, kept, subjects, trust };
+  }
+
+  #acceptEncoded(bytes: Buffer, start: number, end: number): boolean {
+    if (!(this.hasRecords && this.#header && this.#record.read(bytes, start, end))) return false;
+    this.#records.add(this.#record);
+    this.#count(this.#record);
+    return true;
   }
 
   #accept(record: mokv.v1.SnapshotRecord): void {
