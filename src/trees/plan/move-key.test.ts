@@ -13,6 +13,7 @@ describe('a source that changes between the read and the transaction', () => {
         modRevision += 1;
         return { value: Buffer.from(''), modRevision, leaseId: 0 } as unknown as ItemRead;
       },
+      leases: async () => [],
       txn: async (): Promise<TxnResult> => ({
         succeeded: modRevision === 3,
         revision: modRevision + 1,
@@ -42,7 +43,7 @@ describe('a source that has expired according to the node serving the get', () =
       writes.push(...success.filter(({ type }) => type !== 'get'));
       return { succeeded: true, revision: 1, results: [{ type: 'get', ...source, remainingMs }] };
     };
-    return { writes, txn, get: async () => source };
+    return { writes, txn, leases: async () => [], get: async () => source };
   }
 
   it('keeps the TTL reported by the leader', async () => {

@@ -1,8 +1,8 @@
 import type { CallOptions, ItemRead, Transaction } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { isPermanent } from '../read-items.ts';
 import { isAtRevision } from './plan.ts';
 
 const limits = {
@@ -19,16 +19,16 @@ export interface Move {
   readonly overwrite: boolean;
   /** The source's expected mod revision. If undefined, the current value is used. */
   readonly revision?: number | undefined;
-  /** Whether the destination inherits the source's TTL and lease. Defaults to true for renames only. */
+  /** Whether the destination gets the source's remaining TTL. Defaults to true. */
   readonly keepsTtl?: boolean | undefined;
+  /** Whether the destination is attached to the source's lease. Defaults to true for renames only. */
+  readonly keepsLease?: boolean | undefined;
 }
 
 export interface MoveResult {
   readonly revision: number;
   /** False when a key was replaced. */
   readonly created: boolean;
-  /** True if the source had a TTL or lease that wasn't carried over. */
-  readonly droppedTtl: boolean;
 }
 
 /**
@@ -36,25 +36,23 @@ export interface MoveResult {
  * exists, and CONDITION_FAILED if the source isn't at `revision`.
  */
 export async function moveKey(
-  client: Pick<KvClient, 'get' | 'txn'>,
+  client: Pick<KvClient, 'get' | 'txn' | 'leases'>,
   move: Move,
   call: CallOptions = {},
 ): Promise<MoveResult> {
-  const { from, to, keepsSource, keepsTtl = !keepsSource } = move;
+  const { from, to, keepsSource, keepsTtl = true, keepsLease = !keepsSource } = move;
   if (from === to) throw new MokvError('USAGE', `source and destination are both ${quoted(to)}`);
   for (let attempt = 0; attempt < limits.attemptsMax; attempt += 1) {
     const source = await client.get(from, call);
     if (move.revision !== undefined && move.revision !== source.modRevision) {
       throw conflictError(from, `was last changed at revision ${source.modRevision}`);
     }
-    const remainingMs = keepsTtl ? await readRemainingTtl(client, source, call) : undefined;
-    const transaction = buildTransaction({ ...source, remainingMs }, { ...move, keepsTtl });
+    const leaseId = keepsLease ? source.leaseId : 0;
+    const ttlMs = keepsTtl ? await readRemainingTtl(client, source, keepsLease, call) : undefined;
+    const transaction = buildTransaction({ ...source, leaseId, remainingMs: ttlMs }, move);
     const { succeeded, revision, results } = await client.txn(transaction, call);
     const [first] = results;
-    if (succeeded) {
-      const created = first?.type === 'set' && first.created;
-      return { revision, created, droppedTtl: !keepsTtl && !isPermanent(source) };
-    }
+    if (succeeded) return { revision, created: first?.type === 'set' && first.created };
     if (first?.type === 'get') {
       const hint = 'use --overwrite to replace it';
       throw new MokvError('ALREADY_EXISTS', `key ${quoted(to)} already exists`, { hint });
@@ -66,19 +64,32 @@ export async function moveKey(
 /**
  * Reads the source key's remaining TTL. It uses a transaction so that the leader computes the TTL; a plain get could be
  * served by a node with a skewed clock. Concurrent changes to the key are caught later, by the revision check in the
- * copy or rename transaction.
+ * copy or rename transaction. A copy without the lease expires when the lease would, if it were never renewed.
  */
 async function readRemainingTtl(
-  client: Pick<KvClient, 'txn'>,
-  source: ItemRead,
+  client: Pick<KvClient, 'txn' | 'leases'>,
+  { key, leaseId, expiresAtMs }: ItemRead,
+  keepsLease: boolean,
   call: CallOptions,
 ): Promise<number | undefined> {
-  if (source.expiresAtMs === undefined) return undefined;
-  const { key } = source;
-  const [result] = (await client.txn({ success: [{ type: 'get', key }] }, call)).results;
-  const { remainingMs } = result?.type === 'get' ? result : source;
-  if (remainingMs !== 0) return remainingMs;
-  throw expiredKeyError(key);
+  let ttlMs: number | undefined;
+  if (expiresAtMs !== undefined) {
+    const [result] = (await client.txn({ success: [{ type: 'get', key }] }, call)).results;
+    ttlMs = result?.type === 'get' ? result.remainingMs : 0;
+  }
+  if (leaseId && !keepsLease) {
+    const leases = await orFailure(client.leases({ ...call, leaseId }), ['NOT_FOUND']);
+    const leaseMs = leases instanceof MokvError ? undefined : leases[0]?.remainingMs;
+    if (leaseMs === undefined) {
+      const message = `cannot read the remaining TTL of the lease of ${quoted(key)}`;
+      throw new MokvError('PERMISSION_DENIED', message, {
+        hint: 'add --no-ttl to make a permanent copy',
+      });
+    }
+    ttlMs = Math.min(ttlMs ?? leaseMs, leaseMs);
+  }
+  if (ttlMs === 0) throw expiredKeyError(key);
+  return ttlMs;
 }
 
 export function expiredKeyError(key: string): MokvError {
@@ -92,17 +103,12 @@ export function expiredKeyError(key: string): MokvError {
  * they fail and `overwrite` is false, it reads that key so the caller can report whether it already exists.
  */
 function buildTransaction(
-  source: ItemRead,
-  { from, to, keepsSource, overwrite, keepsTtl }: Move,
+  { value, leaseId, remainingMs, modRevision }: ItemRead,
+  { from, to, keepsSource, overwrite }: Move,
 ): Transaction {
-  const set = {
-    type: 'set',
-    key: to,
-    value: source.value,
-    ...(keepsTtl && { leaseId: source.leaseId, ttlMs: source.remainingMs }),
-  } as const;
+  const set = { type: 'set', key: to, value, leaseId, ttlMs: remainingMs } as const;
   return {
-    compares: [isAtRevision(from, source.modRevision), ...(overwrite ? [] : [isAtRevision(to, 0)])],
+    compares: [isAtRevision(from, modRevision), ...(overwrite ? [] : [isAtRevision(to, 0)])],
     success: keepsSource ? [set] : [set, { type: 'delete', key: from }],
     failure: overwrite ? [] : [{ type: 'get', key: to }],
   };

@@ -23,9 +23,8 @@ always suggests the equivalent instead of running it.
 
 ${twoColumns(foreignLines.map(toTranslationRow), '    ')}
 GET, SET, DEL, EXISTS, TTL, COPY, RENAME, WATCH and put are mokv's own commands:
-a missing key is an error, RENAME replaces a key only with --overwrite, COPY
-preserves the TTL only with --keep-ttl, WATCH prints changes, and 'del a b'
-deletes two keys, not a range.
+a missing key is an error, RENAME replaces a key only with --overwrite, WATCH
+prints changes, and 'del a b' deletes two keys, not a range.
 
 mokv also suggests equivalents for flags such as -h HOST, -p PORT, -http-addr
 and -ca-file. --endpoints, --cacert, --cert, --key and -w work as in etcdctl.

@@ -51,7 +51,7 @@ export const redisCommands: ForeignCommands = {
   copy: {
     translate: ([from = '', to = '', ...options]) =>
       options.join(' ').toLowerCase() === 'replace'
-        ? command('copy', [from, to], ['--keep-ttl', '--overwrite'])
+        ? command('copy', [from, to], ['--overwrite'])
         : undefined,
   },
 

@@ -27,7 +27,7 @@ const translations = [
   ['setex k 10 -5 -q', 'set --ttl 10s -q -- k -5'],
   ['setnx k @x', 'set --if-absent -- k @x'],
   ['expire k 0', '! delete k'],
-  ['copy a b REPLACE', 'copy a b --keep-ttl --overwrite'],
+  ['copy a b REPLACE', 'copy a b --overwrite'],
   ['get --prefix a --keys-only --limit=3', 'list --prefix a --limit 3'],
   ['get a --prefix --count-only', 'count --prefix a'],
   ['get a b --count-only', '! list --from a --to b'],

@@ -35,13 +35,15 @@ describe('copy and rename', () => {
     expect((await cluster.run('list --values')).stdout).toBe('b\t1\n');
   });
 
-  it('preserve the TTL, for a copy only with --keep-ttl', async () => {
+  it('preserve the TTL, unless a copy has --no-ttl', async () => {
     await cluster.run('set a 1 --ttl 1h');
     await cluster.run('copy a kept --keep-ttl');
-    expect((await cluster.run('copy a stays')).stderr).toContain('the copy does not');
+    expect(await cluster.run('copy a copied')).toMatchObject({ exit: 0, stderr: '' });
+    expect(await cluster.run('copy a stays --no-ttl')).toMatchObject({ exit: 0, stderr: '' });
+    expect(await cluster.run('copy a both --no-ttl --keep-ttl')).toMatchObject({ exit: 2 });
     await cluster.run('rename a renamed');
     const expiring = [...cluster.store.items].filter(([, item]) => item.expiresAtMs !== 0);
-    expect(expiring.map(([key]) => key)).toEqual(['kept', 'renamed']);
+    expect(expiring.map(([key]) => key).sort()).toEqual(['copied', 'kept', 'renamed']);
   });
 
   it('keep the lease on a rename', async () => {
@@ -52,13 +54,16 @@ describe('copy and rename', () => {
   });
 });
 
-it('checks a destination that ends with / before it writes', async () => {
-  cluster.setKeys({ a: '1' });
-  const stderr = expect.stringContaining('[folder-as-key]');
-  expect(await cluster.run('rename a dir/ --strict')).toMatchObject({ exit: 2, stderr });
-  expect(await cluster.run('copy a dir/')).toMatchObject({ exit: 0, stderr });
-  expect(await cluster.run('rename --strict -- a new/')).toMatchObject({
-    exit: 0,
-    stderr: '',
-  });
+it.each([
+  ['rename a dir/', 2],
+  ['copy a dir/', 2],
+  ['rename -- a dir/', 0],
+  ['copy a new/', 0],
+  ['copy a marked/ --overwrite', 0],
+  ['copy marked/ dir/', 0],
+])('refuses a destination only if it is a folder and not a key: %s', async (line, exit) => {
+  cluster.setKeys({ a: '1', 'dir/b': '2', 'marked/': '', 'marked/b': '3' });
+  const result = await cluster.run(line);
+  expect([result.exit, result.stderr.includes('[folder-as-key]')]).toEqual([exit, exit === 2]);
+  expect(cluster.store.applied.length > 4).toBe(exit === 0);
 });

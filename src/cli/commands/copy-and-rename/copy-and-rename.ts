@@ -1,5 +1,6 @@
+import { peek } from '../../../client/keys/read-keys.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { hasCode, orFailure, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -21,7 +22,7 @@ modified concurrently. The plan shows whether multiple revisions are needed. Lea
 skipped, and --timeout acts as an idle timeout.`;
 
 export const copyCommand = defineCommand({
-  sentence: 'Copy a key atomically.',
+  sentence: 'Copy a key atomically, with its remaining TTL.',
   examples: [
     'mokv copy cfg/a cfg/a.old',
     'mokv copy cfg/a.old cfg/a --overwrite',
@@ -61,7 +62,7 @@ function movedSchema({ z, keySchema, revisionSchema }: SchemaParts) {
 }
 
 async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Promise<void> {
-  const { recursive, prune, replaceLists, dryRun, overwrite = false, ifRev, keepTtl } = run.options;
+  const { recursive, prune, replaceLists, dryRun, overwrite = false, ifRev } = run.options;
   if (recursive) {
     if (ifRev !== undefined) throw new MokvError('USAGE', '--if-rev cannot be used with -r');
     return (request.keepsSource ? copyTree : renameTree)(run, request.from, request.to);
@@ -75,16 +76,17 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
   const from = checkKey(request.from);
   const to = checkKey(request.to);
   const command = request.keepsSource ? 'copy' : 'rename';
-  if (to.endsWith('/') && !from.endsWith('/') && !isLiteral(run)) {
+  if (to.endsWith('/') && !from.endsWith('/') && !isLiteral(run) && (await isFolder(run, to))) {
     const inside = keyToPaste(run, to + from.replace(/.*\//s, ''));
     await checkSafety(run, {
       check: 'folder-as-key',
-      message: `the new key ${quoted(to)} ends with /, like a folder`,
-      hint: `to ${command} into that folder, use the destination ${inside}; if you mean it, put -- before the keys`,
+      message: `the destination ${quoted(to)} is a folder, not a key`,
+      hint: `to ${command} into that folder, use the destination ${inside}; to create a key with that name, put -- before the keys`,
     });
   }
-  const { revision, created, droppedTtl } = await withClient(run, (client, call) =>
-    moveKey(client, { ...request, overwrite, revision: ifRev, keepsTtl: keepTtl }, call).catch(
+  const { ttl: keepsTtl, keepTtl: keepsLease } = run.options;
+  const { revision, created } = await withClient(run, (client, call) =>
+    moveKey(client, { ...request, overwrite, revision: ifRev, keepsTtl, keepsLease }, call).catch(
       async (error: unknown) => {
         if (!hasCode(error, 'NOT_FOUND')) throw error;
         const suggest = (folder: string) =>
@@ -98,8 +100,12 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
   const record = { from, key: to, rev: revision, created };
   await printResult(run, { text: formatWriteResult(revision), record });
   if (!created) await printNote(run, `${quoted(to)} was replaced`);
-  if (droppedTtl) {
-    const note = `${quoted(from)} expires but the copy does not; use --keep-ttl to copy the expiry`;
-    await printNote(run, note);
-  }
+}
+
+/** Whether there are keys under `name`, but no key with that name, such as Consul's folder marker. */
+function isFolder(run: Run, name: string): Promise<boolean> {
+  return withClient(run, async (client, call) => {
+    const found = await orFailure(peek(client, { prefix: name }, call), ['PERMISSION_DENIED']);
+    return !(found instanceof MokvError) && (found.first?.key ?? name) !== name;
+  });
 }

@@ -31,7 +31,8 @@ export const renameFlags = [
 ];
 
 export const copyFlags = [
-  flag('--keep-ttl', "preserve the source's TTL and lease"),
+  flag('--no-ttl', 'make the copy permanent, even if the source expires'),
+  flag('--keep-ttl', "also attach the copy of one key to the source's lease").conflicts('ttl'),
   ...renameFlags,
   flag('--prune', 'delete destination keys that are not in the source (with -r)'),
 ];
