@@ -25,7 +25,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`--` before the value; in `batch`, single quotes',
   ],
   'broken-json': [
-    '`edit` saves invalid JSON over a JSON object or array. From a shell, it asks only in strict mode',
+    '`edit` makes a [JSON or YAML document](cli-behavior.md#single-keys) invalid',
     '`--no-validate`',
   ],
   'folder-as-key': [

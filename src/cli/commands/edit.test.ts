@@ -39,31 +39,22 @@ describe('an edit that breaks JSON', () => {
     return cluster.run(line, { isStderrTty: true, ...options, environment });
   }
 
-  it('can be continued in strict mode', async () => {
-    const { exit, stderr } = await edit('edit k --strict', { typed: '\n' });
-    expect(stderr).toMatch(/^Invalid JSON: .*position 2.*\nEdit again\? \[Y\/n\] $/);
+  it.each(['edit k', 'edit k -q', 'edit k --strict'])('can be continued by %s', async (line) => {
+    const { exit, stderr } = await edit(line, { typed: '\n' });
+    expect(stderr).toMatch(/^"k" is no longer valid JSON: .*column 3\)\nEdit again\? \[Y\/n\] $/);
     expect([exit, await stored()]).toEqual([0, '[2]']);
   });
 
-  it('is described by its position', async () => {
-    expect((await edit('edit k -q --strict', { typed: '\n' })).stderr).toMatch(
-      /^Invalid JSON: .* \(line 1 column 3\)\nEdit again\? \[Y\/n\] $/,
-    );
-  });
-
-  it('is refused in strict mode, and kept', async () => {
-    const { exit, stderr } = await edit('edit k --strict', { typed: 'n\n' });
+  it.each<[string, CommandRun]>([
+    ['edit k', {}],
+    ['edit k -q --allow-empty', {}],
+    ['edit k', { typed: '\n', isStderrTty: false }],
+    ['edit k --strict', { typed: 'n\n' }],
+  ])('is refused by %s with %j, and kept', async (line, options) => {
+    const { exit, stderr } = await edit(line, options);
+    expect(stderr).toMatch(/\[broken-json\]\nhint: .*--no-validate/);
     expect([exit, await stored(), await keptIn(stderr)]).toEqual([2, '[1]', '[2']);
   });
-
-  it.each<CommandRun>([{}, { stdin: 'terminal' }])(
-    'is saved with a warning from a shell: %j',
-    async (options) => {
-      const { exit, stderr } = await edit('edit k', options);
-      expect(stderr).toContain('"k" is no longer valid JSON [broken-json]');
-      expect([exit, await stored()]).toEqual([0, '[2']);
-    },
-  );
 
   it.each([
     ['edit k --no-validate', '[1]'],
@@ -79,12 +70,75 @@ describe('an edit that breaks JSON', () => {
     const started = ({ stderr }: { readonly stderr: typeof output }) => {
       output = stderr;
     };
-    const running = edit('edit k --strict', { stdin: 'terminal', signal: ending.signal, started });
+    const running = edit('edit k', { stdin: 'terminal', signal: ending.signal, started });
     await expect.poll(() => output.text).toContain('Edit again?');
     ending.abort('SIGHUP');
     const { exit, stderr } = await running;
     expect([exit, await stored(), await keptIn(stderr)]).toEqual([129, '[1]', '[2']);
   });
+});
+
+/** Replaces the value of `key` with `after`. */
+async function replace(key: string, before: string, after: string, ...flags: string[]) {
+  cluster.setKeys({ [key]: before });
+  const environment = { editor: `printf %s '${after}' >` };
+  const result = await cluster.run(['edit', key, ...flags], { environment });
+  return { ...result, value: (await cluster.run(['get', key])).stdout };
+}
+
+describe('an edit of YAML', () => {
+  it.each([
+    ['app.yaml', 'hosts: [a, b]\npool: 10', 'hosts: [a, b\npool: 10'],
+    ['app.yml', 'pool: 10', 'pool: 10\npool: 11'],
+    ['app.yaml', 'a: 1\n---\nb: !Ref c', 'a: 1\n---\nb: *hunter2'],
+    ['app', 'hosts: [a, b]\npool: 10', 'hosts: [a, b\npool: 10'],
+    ['app', 'db:\n  password: a', 'db:\n  password: "hunter2'],
+    ['app', 'users:\n- name: a', 'users:\n- name: a\n age: 1'],
+  ])('in %s is refused if %j becomes %j', async (key, before, after) => {
+    const { exit, stderr, value } = await replace(key, before, after);
+    expect(stderr).toMatch(/no longer valid YAML: line \d+, column \d+: .*\[broken-json\]/);
+    expect(stderr).not.toContain('hunter2');
+    expect([exit, value, await keptIn(stderr)]).toEqual([2, before, after]);
+    expect(await replace(key, before, after, '--no-validate')).toMatchObject({ value: after });
+  });
+
+  it.each([
+    ['app.yaml', '{"a": 1}', '# ours\na: &x 1\nb: *x'],
+    ['app.yaml', 'a: [1', 'a: [2'],
+    ['motd', 'Note: back soon', 'Note: back at: noon'],
+    ['mail', 'From: ann\nTo: bob', 'From: ann\nTo: bob\n\nHello'],
+    ['todo', 'Buy:\n- eggs\n- milk', 'Buy:\n- eggs\nand call Bob'],
+    ['env', 'GREETING=Note: hello', 'GREETING=Note: hello\nPORT=80'],
+    ['app.properties', 'hosts: [a]\nport: 80', 'hosts: [a]\nport=80'],
+  ])('in %s is saved if %j becomes %j', async (key, before, after) => {
+    expect(await replace(key, before, after)).toMatchObject({ exit: 0, stderr: '', value: after });
+  });
+});
+
+describe('an emptied buffer', () => {
+  it.each(['', '\n'])('%j erases a value only with --allow-empty', async (after) => {
+    const { exit, stderr, value } = await replace('k', '[1]', after, '--no-validate');
+    expect(stderr).toMatch(/\[empty-input\]\nhint: .*--allow-empty/);
+    expect([exit, value, await keptIn(stderr)]).toEqual([2, '[1]', after]);
+    expect(await replace('k', '[1]', after, '--allow-empty')).toMatchObject({ value: after });
+  });
+
+  it('is edited again from the stored value', async () => {
+    cluster.setKeys({ k: 'old' });
+    const editor = `f() { if [ -e "$1.seen" ]; then printf er >>"$1"; else : >"$1" >"$1.seen"; fi; }; f`;
+    const terminal = { typed: '\n', isStderrTty: true };
+    const { exit } = await cluster.run('edit k', { ...terminal, environment: { editor } });
+    expect([exit, await stored()]).toEqual([0, 'older']);
+  });
+});
+
+it('creates a key named like a folder only if there is no such folder, or after --', async () => {
+  cluster.setKeys({ 'a/b': '1', '/c/d': '1' });
+  const edit = (line: string) =>
+    cluster.run(line, { isStderrTty: true, environment: { editor: 'printf v >' } });
+  const refused = await edit('edit a/');
+  expect([refused.exit, refused.stderr]).toEqual([2, expect.stringContaining('[folder-as-key]')]);
+  for (const line of ['edit c/', 'edit -- a/', 'edit a/']) expect((await edit(line)).exit).toBe(0);
 });
 
 describe('an edit is kept', () => {

@@ -2,9 +2,10 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { isatty } from 'node:tty';
+import { hasKey } from '../../client/keys/read-keys.ts';
 import type { Condition } from '../../client/kv-api.ts';
 import { hintOf, MokvError } from '../../shared/errors.ts';
-import { wrapError } from '../../shared/failures.ts';
+import { orFailure, wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { checkPrivateDirectory } from '../../shared/files/private-mode.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
@@ -24,7 +25,7 @@ import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
 import { noteFlag } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
-import { isStrict } from '../framework/environment.ts';
+import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import {
   formatStderrMessage,
   formatWriteResult,
@@ -36,9 +37,13 @@ import {
 } from '../framework/output/output.ts';
 import { writeStyledLines } from '../framework/output/styled-output.ts';
 import { asMokvError } from '../framework/report-error.ts';
-import { canAsk, checkSafety, isLiteral, warnOrRefuse } from '../framework/safety.ts';
+import { canAsk, checkSafety, isLiteral } from '../framework/safety.ts';
 
-const flags = [flag('--no-validate', 'save a JSON value even if it is no longer valid'), noteFlag];
+const flags = [
+  flag('--allow-empty', 'save an emptied value'),
+  flag('--no-validate', 'save a JSON or YAML document even if it is no longer valid'),
+  noteFlag,
+];
 
 export const command = defineCommand({
   sentence: 'Edit a value in your editor, failing if it is modified concurrently.',
@@ -57,9 +62,9 @@ export const command = defineCommand({
   action: (run, key: string) => editKey(run, checkKey(key)),
 });
 
-/** Opens a copy of the value in an editor and saves it with compare-and-swap. */
 const suggest = (folder: string) => sh`mokv list ${folder}`;
 
+/** Opens a copy of the value in an editor and saves it with compare-and-swap. */
 async function editKey(run: Run<typeof flags>, key: string): Promise<void> {
   const before = await readOriginal(run, key);
   const saved = await withCopy(run, key, before.value, async (path) => {
@@ -128,38 +133,61 @@ async function withCopy<Result>(
   }
 }
 
-/**
- * Runs the editor until a JSON value is valid again, or the user accepts it as it is. From a shell, invalid JSON only
- * gets a warning unless strict mode is on, because the editor may be a script that has inherited the terminal.
- */
+/** Runs the editor until the value is safe to save, or the user accepts it as it is. */
 async function editValue(
   run: Run<typeof flags>,
   key: string,
   before: Uint8Array,
   path: string,
 ): Promise<Uint8Array> {
-  const asks = run.folder?.isTyped || run.ask !== undefined || isStrict(run.environment);
   for (;;) {
     await editFile(run, path);
     const { bytes } = await readSmallFile(path);
     // Without a terminal, assume that the editor is a script and keep its output byte for byte.
     const value = run.stdin.isTTY ? stripAddedNewline(before, bytes) : bytes;
-    const defect = run.options.validate ? findJsonDefect(before, value) : undefined;
-    if (defect === undefined) return value;
-    if (
-      asks &&
-      canAsk(run) &&
-      (await offer(run, `Invalid JSON: ${escapeLine(defect)}\nEdit again?`))
-    )
+    const risk = await editRisk(run, key, before, value);
+    if (risk && canAsk(run) && (await offer(run, `${escapeLine(risk.message)}\nEdit again?`))) {
+      if (isBlank(value)) await writeFile(path, before).catch(rethrowTemporaryError(path));
       continue;
-    const message = `${quoted(key)} is no longer valid JSON`;
-    await (asks ? checkSafety : warnOrRefuse)(run, {
-      check: 'broken-json',
-      message,
-      hint: 'if you mean it, add --no-validate',
-    });
+    }
+    await checkSafety(run, risk);
     return value;
   }
+}
+
+const isBlank = (value: Uint8Array): boolean => /^\s*$/.test(Buffer.from(value).toString());
+
+async function editRisk(
+  { options }: Run<typeof flags>,
+  key: string,
+  before: Uint8Array,
+  after: Uint8Array,
+): Promise<Risk | undefined> {
+  if (isBlank(before) || Buffer.compare(before, after) === 0) return undefined;
+  if (isBlank(after)) {
+    const message = `this erases the value of ${quoted(key)}`;
+    const hint = 'if you mean it, add --allow-empty';
+    return options.allowEmpty ? undefined : { check: 'empty-input', message, hint };
+  }
+  const defect = options.validate ? await findDefect(key, before, after) : undefined;
+  if (defect === undefined) return undefined;
+  const message = `${quoted(key)} is no longer valid ${defect}`;
+  return { check: 'broken-json', message, hint: 'if you mean it, add --no-validate' };
+}
+
+/** Returns the format and the syntax error if the edit breaks a document. */
+async function findDefect(
+  key: string,
+  before: Uint8Array,
+  after: Uint8Array,
+): Promise<string | undefined> {
+  const isNamedYaml = /\.ya?ml$/i.test(key);
+  const json = isNamedYaml ? undefined : findJsonDefect(before, after);
+  if (json !== undefined) return `JSON: ${json}`;
+  if (/\.(json|txt|md|ini|env|properties|toml)$/i.test(key)) return undefined;
+  const { findYamlDefect } = await import('../../shared/formats/yaml-edit.ts');
+  const yaml = findYamlDefect(`${Buffer.from(before)}`, `${Buffer.from(after)}`, isNamedYaml);
+  return yaml && `YAML: ${yaml}`;
 }
 
 async function printDiff(run: Run, before: OriginalValue, after: Uint8Array): Promise<void> {
@@ -213,11 +241,12 @@ async function readOriginal(run: Run, key: string): Promise<OriginalValue> {
 /** An empty editor would hide that the user has named a folder. */
 async function folderRisk(run: Run, key: string): Promise<Risk | undefined> {
   if (!key.endsWith('/') || isLiteral(run)) return undefined;
-  const request = { keys: [key], suggest };
-  const found = await withClient(run, (client, call) => folderHint(run, client, call, request));
-  if (found === undefined) return undefined;
-  const hint = advice`if you mean it, put -- before the key; ${found}`;
-  return { check: 'folder-as-key', message: `this creates a key named ${quoted(key)}`, hint };
+  const isFolder = await withClient(run, (client, call) =>
+    orFailure(hasKey(client, { prefix: key }, call)),
+  );
+  if (isFolder !== true) return undefined;
+  const hint = advice`to see its keys: ${suggest(relativeKeyPath(run, key))}; to create a key with this name, put -- before it`;
+  return { check: 'folder-as-key', message: `${quoted(key)} is a folder, not a key`, hint };
 }
 
 /**

@@ -160,13 +160,11 @@ describe('set and get', () => {
     expect((await run(`set ${long}k 1`)).code).toBe(2);
   });
 
-  it('edit a file named after the key, and warn if it is no longer valid JSON', async () => {
+  it('edit a file named after the key', async () => {
     await run('set e/app.json [1]');
     const EDITOR = join(home, 'naming-editor');
     await writeFile(EDITOR, '#!/bin/sh\nbasename "$1" > "$1"\n', { mode: 0o700 });
-    expect((await run('edit e/app.json', { env: { EDITOR } })).stderr).toContain(
-      'is no longer valid JSON',
-    );
+    await run('edit e/app.json --no-validate', { env: { EDITOR } });
     await expectRun('get e/app.json', [0, 'app.json\n']);
   });
 
