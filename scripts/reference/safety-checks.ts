@@ -54,13 +54,9 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   ],
   'inherited-fields': ['A list item keeps stored fields, but may be another item', listFlags],
   'list-leftovers': ['`apply` leaves items of a longer list in the store', listFlags],
-  'sibling-tree': [
-    '`apply --prefix shop --prune` deletes a [sibling tree](../using/trees.md#sibling-trees) such as `shop-eu/`',
-    '`--include-siblings`',
-  ],
   'ambiguous-prefix': [
-    '`apply --prune` or `revert` may reach another tree, because the prefix has no trailing separator',
-    '`--include-siblings`',
+    '`apply` or `revert` with `--prefix shop` changes a key [outside `shop/`](../using/trees.md#sibling-trees), such as `shop-eu/port` or `shopport`',
+    '`--prefix shop/`, or `--include-siblings`',
   ],
   'partial-export': [
     '`apply --prune` reads an etcd export that `--limit` truncated',
@@ -77,10 +73,6 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'ambiguous-value': [
     'A value has [two readings](files.md#ambiguous-values): quotes or `#` in `.properties`, `$$` in `.env`, or Base64 in an export',
     '`--format`, or `--no-interpolate`',
-  ],
-  'joined-prefix': [
-    '`apply --prefix app` turns `port` into `appport`',
-    '`--prefix app/`, or `--include-siblings`',
   ],
   'unused-anchor': [
     'YAML drops the first word of a value such as `&Co Ltd`',

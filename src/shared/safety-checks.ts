@@ -27,7 +27,6 @@ export const safetyChecks = {
   'wrong-list-item': 'refuse',
   'inherited-fields': 'refuse',
   'list-leftovers': 'refuse',
-  'sibling-tree': 'refuse',
   'ambiguous-prefix': 'refuse',
   'partial-export': 'refuse',
   'partial-rename': 'refuse',
@@ -36,7 +35,6 @@ export const safetyChecks = {
   // Files
   'ambiguous-format': 'refuse',
   'ambiguous-value': 'refuse',
-  'joined-prefix': 'refuse',
   'unused-anchor': 'refuse',
   'readable-files': 'refuse',
 

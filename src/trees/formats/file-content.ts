@@ -5,7 +5,6 @@ import { limits } from '../../shared/keys/size-limits.ts';
 import { isExportedBare, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { endsMidSegment } from '../tree-prefix.ts';
 
 /** Ways in which `export -o yaml` output can differ from the applied file. */
 const losses = {
@@ -149,17 +148,6 @@ export class FileContent {
       ...[...this.#tallies].flatMap(([note, tally]) => tally.note(note) ?? []),
       ...(this.values.size === 0 ? [`no keys found in ${this.#source}`] : []),
     ];
-  }
-
-  /** `isLiteralPrefix` states that the prefix is not meant as a folder. */
-  findRisks(isLiteralPrefix: boolean | undefined): Risk[] {
-    const { prefix, risks } = this;
-    const [first = ''] = this.values.keys();
-    const isJoined = endsMidSegment(prefix) && endsMidSegment(first.charAt(prefix.length));
-    if (!isJoined || isLiteralPrefix) return risks;
-    const message = `the prefix does not end with /, which produces keys such as ${quoted(first)}`;
-    const hint = 'end the prefix with /; if it is not a folder, add --include-siblings';
-    return [...risks, { check: 'joined-prefix', message, hint }];
   }
 
   /** Returns warnings for any of `keys` that would not round-trip through `export -o yaml`. */

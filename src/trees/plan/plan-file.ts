@@ -13,7 +13,7 @@ import { checkLists } from './list-checks.ts';
 import { enclosingLists } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
 import { scanKeys } from './scan-keys.ts';
-import { checkPrunedSiblings, type SiblingOptions } from './sibling-trees.ts';
+import { checkSiblings, type SiblingOptions } from './sibling-trees.ts';
 import { findFormerLists, readExtraListKeys } from './stored-lists.ts';
 
 interface FilePlanOptions extends SiblingOptions {
@@ -47,12 +47,12 @@ export async function planFile(
   const deletes = prune || replaceLists;
   const deleted = deletes ? await planDeletions(reporter, file, stored) : [];
   const deletedKeys = deleted.map(({ key }) => key);
-  const named = [...file.values.keys(), ...file.lists];
+  const changes = [...written, ...deleted];
   return {
-    changes: [...written, ...deleted],
+    changes,
     unchanged: file.values.size - written.length,
     risks: [
-      ...(prune ? checkPrunedSiblings(options, file.prefix, named, deletedKeys) : []),
+      ...checkSiblings(file.prefix, changes, options),
       ...(deletes || mergeLists ? [] : checkLists(file.lists, file.values, stored)),
       ...(allowEmpty ? [] : checkEmptyInput(file, written, deletedKeys)),
       ...checkPartialExport(file, deletedKeys),

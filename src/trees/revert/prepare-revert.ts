@@ -1,11 +1,9 @@
 import { rejectIfRestricted } from '../../client/keys/key-range.ts';
-import { hasKey, peek, type RevisionOrTime } from '../../client/keys/read-keys.ts';
+import { peek, type RevisionOrTime } from '../../client/keys/read-keys.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatKeySamples } from '../../shared/keys/key-samples.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
 import type { TreeContext } from '../context.ts';
-import { candidateTrees, type SiblingOptions, siblingRisks } from '../plan/sibling-trees.ts';
-import { endsMidSegment } from '../tree-prefix.ts';
+import { checkSiblings, type SiblingOptions } from '../plan/sibling-trees.ts';
 import { type Backup, checkEmptyBackup, rewindToBackup } from './from-backup.ts';
 import { checkRemainder } from './remainder.ts';
 import {
@@ -78,7 +76,7 @@ export async function prepareRevert(
   const remainder = backup ? [] : await checkRemainder(context, { scope, reversal, plan, force });
   const risks = [
     ...(backup && !options.allowEmpty ? checkEmptyBackup(backup, plan) : []),
-    ...(await checkSiblings(context, scope, planned, options)),
+    ...checkSiblings(scope.range.prefix ?? '', plan.changes, options),
     ...remainder.filter((one) => 'check' in one),
   ];
   const warnings = remainder.filter((one) => !('check' in one));
@@ -114,28 +112,4 @@ async function checkLastRevision(
   throw new MokvError('CONDITION_FAILED', message, {
     hint: "run 'mokv history KEY' to see the last change",
   });
-}
-
-/**
- * Checks for keys outside the folder that a prefix with no trailing separator probably means, e.g. `app/` for `app`. If
- * there is no such folder, keys in any folder count.
- */
-async function checkSiblings(
-  { client, call }: TreeContext,
-  { range: { prefix = '' } }: Scope,
-  { plan }: RevertPlan,
-  options: SiblingOptions,
-): Promise<Risk[]> {
-  if (options.includeSiblings || !endsMidSegment(prefix)) return [];
-  const changed = plan.changes.map(({ key }) => key).filter((key) => key !== prefix);
-  let tree: string | undefined;
-  for (const candidate of candidateTrees(prefix)) {
-    const isReverted = changed.some((key) => key.startsWith(candidate));
-    if (!tree && (isReverted || (await hasKey(client, { prefix: candidate }, call))))
-      tree = candidate;
-  }
-  const keys = changed.filter((key) =>
-    tree ? !key.startsWith(tree) : /[/:]/.test(key.slice(prefix.length)),
-  );
-  return siblingRisks(options, 'ambiguous-prefix', { prefix, tree, verb: 'reverts', keys });
 }

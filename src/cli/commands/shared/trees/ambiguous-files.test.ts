@@ -99,15 +99,15 @@ describe.each(['import', 'apply'])('%s of lines that 0.3 decoded', (command) => 
   });
 });
 
-it.each([
-  ['ambiguous-format', 'apply -', 'a.b=1\n', 'apply - --format env'],
-  ['joined-prefix', 'apply - --prefix app', 'a: 1\n', 'apply - --prefix app --include-siblings'],
-])('strict mode refuses %s until the intent is stated', async (check, line, stdin, stated) => {
-  cluster.setKeys({ 'p/a': '1' });
-  const { exit, stderr } = await cluster.run(`${line} --strict`, { stdin });
-  expect([exit, stored(), stderr]).toEqual([2, { 'p/a': '1' }, expect.stringContaining(check)]);
-  expect((await cluster.run(`${stated} --strict`, { stdin })).exit).toBe(0);
-});
+it.each([['ambiguous-format', 'apply -', 'a.b=1\n', 'apply - --format env']])(
+  'strict mode refuses %s until the intent is stated',
+  async (check, line, stdin, stated) => {
+    cluster.setKeys({ 'p/a': '1' });
+    const { exit, stderr } = await cluster.run(`${line} --strict`, { stdin });
+    expect([exit, stored(), stderr]).toEqual([2, { 'p/a': '1' }, expect.stringContaining(check)]);
+    expect((await cluster.run(`${stated} --strict`, { stdin })).exit).toBe(0);
+  },
+);
 
 it.each([
   ['apply -', 'a: &Co Ltd'],

@@ -1,41 +1,36 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../../../test/support/cli/command-node.ts';
 
-describe('apply', () => {
-  const node = nodeForEachTest({ sharesClient: true });
+const node = nodeForEachTest({ sharesClient: true });
 
-  it('prunes a sibling tree only with --include-siblings', async () => {
-    await node.kv.set('shop-eu/pool', '1');
-    const run = (line: string) => node.run(`${line} - --prefix shop --prune`, { stdin: 'pool: 2' });
-    const stderr = expect.stringContaining(
-      'use --prefix shop/; to delete these keys, add --include-siblings',
-    );
-    expect(await run('apply -y')).toMatchObject({ exit: 2, stderr });
-    expect(await run('diff')).toMatchObject({ exit: 4, stderr });
-    expect((await run('apply -y --include-siblings')).stdout).toMatch(
-      /^\+ shoppool\n- shop-eu\/pool\n/,
-    );
-  });
+it.each([
+  ['writes', 'pool: 2', '', '+ shoppool\n'],
+  ['writes', ':pool: 2', '', '+ shop:pool\n'],
+  ['deletes', '/pool: 1', ' --prune', '- shop-eu/pool\n'],
+])('apply %s outside the folder only with --include-siblings: %j', async (_, stdin, flag, plan) => {
+  for (const key of ['shop/pool', 'shop-eu/pool']) await node.kv.set(key, '1');
+  const run = (line: string) => node.run(`${line} - --prefix shop${flag}`, { stdin });
+  const stderr = expect.stringMatching(
+    /1 key .* outside "shop\/" \[ambiguous-prefix\]\n.*--prefix shop\/;.*--include-siblings/,
+  );
+  expect(await run('apply -yq')).toMatchObject({ exit: 2, stderr });
+  expect(await run('diff')).toMatchObject({ exit: 4, stderr });
+  expect((await run('apply -y --include-siblings')).stdout).toContain(plan);
+});
 
-  it('keeps sibling trees after a first apply without --prune', async () => {
-    for (const key of ['shop/pool', 'shop-eu/pool']) await node.kv.set(key, '1');
-    await node.run('apply - --prefix shop', { stdin: 'pool: 2' });
-    expect(await node.run('apply - -y --prefix shop --prune', { stdin: 'pool: 2' })).toMatchObject({
-      exit: 2,
-      stderr: expect.stringContaining('2 keys ("shop-eu/pool", "shop/pool") [sibling-tree]'),
-    });
-  });
+it.each([
+  ['shop', '/new: 1', ['shop', 'shop/old']],
+  ['app:', 'new: 1', ['app:a/b', 'app:c']],
+  ['flag_', 'new: 1', ['flag_a/b']],
+])('the prefix %s needs no flag to write %j and prune %j', async (prefix, stdin, keys) => {
+  for (const key of keys) await node.kv.set(key, '1');
+  const { stdout } = await node.run(`apply - -y --prune --prefix ${prefix}`, { stdin });
+  expect(stdout).toContain(`1 created, 0 updated, ${keys.length} deleted`);
+});
 
-  it.each([
-    ['{db: {host: a}, web: {port: 1}}', 'db: {host: a}', 'shopweb/port'],
-    ['web: {port: 1}', 'www: {port: 1}', 'shopweb/port'],
-    ['old: 1', 'new: 1', 'shopold'],
-  ])('after %j, %j prunes %s with a warning', async (before, stdin, key) => {
-    await node.run('apply - --prefix shop', { stdin: before });
-    expect(await node.run('apply - -yq --prefix shop --prune', { stdin })).toMatchObject({
-      exit: 0,
-      stderr: expect.stringContaining('[ambiguous-prefix]'),
-    });
-    expect(await node.kv.find(key)).toBeUndefined();
-  });
+it('revert changes keys outside the folder only with --include-siblings', async () => {
+  for (const key of ['shop/a', 'shopping']) await node.kv.set(key, '1');
+  expect((await node.run('revert -y --prefix shop')).exit).toBe(2);
+  expect((await node.run('revert -y --prefix shop --include-siblings')).exit).toBe(0);
+  expect((await node.run('revert -y --prefix shop --undo 1')).stdout).toContain('- shop/a\n');
 });

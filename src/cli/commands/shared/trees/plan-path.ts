@@ -60,11 +60,11 @@ export async function planPath(run: Run<PlanOptions>, path: string): Promise<Fil
   const onSkipped = (notice: string) => writeLines(run.stderr, [notice]);
   const file = await readDesired(openInput(run, path), run.options, onSkipped);
   for (const note of file.warnings()) await printWarning(run, note);
-  const options = { ...run.options, siblingHint: siblingHint(run, 'delete') };
+  const options = { ...run.options, siblingHint: siblingHint(run, 'change') };
   const plan = await withTreeContext(run, (context) => planFile(context, file, options));
   // If the cluster already matches the file, the user has accepted this reading of it.
   if (plan.changes.length === 0) return plan;
-  return { ...plan, risks: [...file.findRisks(options.includeSiblings), ...(plan.risks ?? [])] };
+  return { ...plan, risks: [...file.risks, ...(plan.risks ?? [])] };
 }
 
 export function checkPrune({ prefix, prune }: PlanOptions): void {

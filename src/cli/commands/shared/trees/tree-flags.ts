@@ -18,12 +18,12 @@ export const listFlags = [
 
 export const siblingsFlag = flag(
   '--include-siblings',
-  'allow --prefix app to match folders like app-eu/ as well as app/',
+  'allow --prefix app to change keys outside app/, such as app-eu/port',
 );
 
 export function siblingHint(place: FolderContext, verb: string): (folder: string) => string {
   return (folder) =>
-    `to select only the folder, use ${sh`--prefix=${relativeKeyPath(place, folder)}`}; to ${verb} these keys, add --include-siblings`;
+    `end the prefix with its separator, as in ${sh`--prefix=${relativeKeyPath(place, folder)}`}; to ${verb} these keys, add --include-siblings`;
 }
 
 export const treeFlags = [
