@@ -12,6 +12,7 @@ import { membersFilePattern, membersPath } from '../../../client/contexts/member
 import {
   isContextName,
   parseContexts,
+  type SavedContext,
   type SavedContexts,
 } from '../../../client/contexts/parse-contexts.ts';
 import { getContext } from '../../../client/contexts/resolve-connection.ts';
@@ -19,6 +20,7 @@ import { changeFile, makePrivateDirectory } from '../../../pki/private-file.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { followLinks } from '../../../shared/files/follow-links.ts';
 import { splitEndpoints } from '../../../shared/net/host-port.ts';
+import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
@@ -26,7 +28,12 @@ import type { CommandContext, LocalRun } from '../../framework/command-context.t
 import type { Environment } from '../../framework/environment.ts';
 import { printResult } from '../../framework/output/output.ts';
 
-export const addContextFlags = [
+export const productionFlag = flag(
+  '--production',
+  'require typing the context name to confirm destructive commands',
+);
+
+const fieldFlags = [
   flag('-e, --endpoints <list>', 'servers to try in order', splitList),
   flag('--cacert <file>', 'CA certificate'),
   flag('--cert <file>', 'client certificate'),
@@ -34,8 +41,17 @@ export const addContextFlags = [
   flag('--token-file <file>', 'authenticate with a token instead of a certificate'),
   flag('--server-name <name>', 'name to expect in the server certificate'),
   flag('--insecure', 'disable TLS, for nodes that run with --insecure'),
-  flag('--production', 'require typing the context name to confirm destructive commands'),
-  flag('--force', 'overwrite an existing context'),
+  productionFlag,
+];
+
+export const addContextFlags = [...fieldFlags, flag('--force', 'replace an existing context')];
+
+export const setContextFlags = [
+  ...fieldFlags,
+  flag('--no-production', 'confirm destructive commands with y again'),
+  flag('--no-insecure', 'enable TLS'),
+  flag('--no-server-name', "expect the endpoint's host in the server certificate"),
+  flag('--no-pin', 'accept any cluster at the endpoints'),
 ];
 
 function splitList(text: string): readonly string[] {
@@ -49,14 +65,69 @@ export async function addContext(
   name: string,
 ): Promise<void> {
   checkName(name);
-  const { endpoints, cacert, cert, key, tokenFile, serverName, insecure, production } = run.options;
-  for (const [name, path] of Object.entries({ cacert, cert, key, 'token-file': tokenFile }))
+  const fields = parseFields(run.options);
+  await changeContexts(run.environment, (document, saved) => {
+    if (!run.options.force) rejectExistingContext(saved, name, changeHint(name));
+    rejectLoss(name, saved.contexts[name], fields);
+    document.setIn(['contexts', name], document.createNode(fields));
+    if (saved.current === undefined) document.setIn(['current'], name);
+  });
+  await printResult(run, { text: 'OK', record: { name } });
+}
+
+export async function setContext(
+  run: LocalRun<typeof setContextFlags>,
+  name: string,
+): Promise<void> {
+  await changeContexts(run.environment, (document, saved) => {
+    const old = getContext(saved, name);
+    const given = parseFields(run.options, old);
+    const unpinned = run.options.pin ? {} : { cluster: false };
+    const changes = { ...unpinned, ...displacedFields(old, given), ...given };
+    if (Object.keys(changes).length === 0)
+      throw new MokvError('USAGE', 'nothing to change', { hint: "run 'mokv context set --help'" });
+    rejectLoss(name, old, { ...old, ...changes });
+    for (const [field, value] of Object.entries(changes)) {
+      if (value === false) document.deleteIn(['contexts', name, field]);
+      else document.setIn(['contexts', name, field], document.createNode(value));
+    }
+  });
+  // Close the REPL's pooled clients, which still have the previous settings.
+  await run.clients?.close();
+  await printResult(run, { text: 'OK', record: { name } });
+}
+
+/** A context has a token, a certificate or no TLS, so each replaces the others. */
+function displacedFields(old: SavedContext, given: Fields): Fields {
+  const { cacert, cert, key, tokenFile, serverName, insecure } = given;
+  return {
+    ...((cacert || cert || key || tokenFile || serverName) && { insecure: false }),
+    ...((insecure || (cert && old.cacert === systemCa)) && { cacert: false }),
+    ...(insecure && { serverName: false }),
+    ...((insecure || tokenFile) && { cert: false, key: false }),
+    ...((insecure || cert || key) && { tokenFile: false }),
+  };
+}
+
+/** False removes a field. */
+type Fields = { readonly [Field in keyof SavedContext]?: SavedContext[Field] | boolean };
+
+/** Returns only the fields whose flags were given, with absolute paths. */
+function parseFields(
+  options: Partial<OptionsOf<typeof setContextFlags>>,
+  old?: SavedContext,
+): Fields {
+  const { endpoints, cacert, cert, key, tokenFile, serverName, insecure, production } = options;
+  for (const [name, path] of Object.entries({ cacert, cert, key, 'token-file': tokenFile })) {
+    if (path === '') throw new MokvError('USAGE', `--${name} is empty`);
     rejectSecret(path ?? '', `--${name}`);
-  if (insecure) rejectTlsFlags(run.options);
-  const file = (path: string | undefined) => (path === undefined ? undefined : resolve(path));
+  }
+  if (insecure) rejectTlsFlags(options);
+  const file = (path: string | undefined) => path && resolve(path);
+  const hasToken = tokenFile ?? (cert ? undefined : old?.tokenFile);
   const fields = {
     endpoints,
-    cacert: tokenFile && cacert === systemCa ? cacert : file(cacert),
+    cacert: hasToken && cacert === systemCa ? cacert : file(cacert),
     cert: file(cert),
     key: file(key),
     tokenFile: file(tokenFile),
@@ -64,13 +135,26 @@ export async function addContext(
     insecure,
     production,
   };
-  await changeContexts(run.environment, (document, saved) => {
-    if (!run.options.force) rejectExistingContext(saved, name);
-    const given = Object.entries(fields).filter(([, value]) => value !== undefined);
-    document.setIn(['contexts', name], document.createNode(Object.fromEntries(given)));
-    if (saved.current === undefined) document.setIn(['current'], name);
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}
+
+/** Without its own endpoints or credentials, a context uses the local node or root's certificate. Imported keys have no other copy. */
+function rejectLoss(name: string, old: SavedContext | undefined, next: Fields): void {
+  const lacks = (field: 'cert' | 'key') =>
+    (old?.[field] ?? old?.tokenFile) && !next[field] && !next.tokenFile;
+  const lost = [
+    ...(old?.endpoints && !next.endpoints ? ['endpoints'] : []),
+    ...(lacks('cert') || lacks('key') ? ['credentials'] : []),
+  ];
+  if (lost.length === 0) return;
+  const message = `context ${quoted(name)} would lose its ${lost.join(' and ')}`;
+  throw new MokvError('USAGE', message, {
+    hint: advice`${changeHint(name)}; to start over, first run '${sh`mokv context remove ${name}`}'`,
   });
-  await printResult(run, { text: 'OK', record: { name } });
+}
+
+function changeHint(name: string): Hint {
+  return advice`'${sh`mokv context set ${name}`}' changes only the settings that you pass`;
 }
 
 export async function useContext(run: LocalRun, name: string): Promise<void> {
@@ -94,7 +178,7 @@ export async function renameContext(run: LocalRun, from: string, to: string): Pr
   checkName(to);
   await changeContexts(run.environment, (document, saved) => {
     getContext(saved, from);
-    rejectExistingContext(saved, to);
+    rejectExistingContext(saved, to, 'choose another name');
     const fields = document.getIn(['contexts', from], true);
     document.deleteIn(['contexts', from]);
     document.setIn(['contexts', to], fields);
@@ -109,25 +193,18 @@ export function checkName(name: string): void {
   throw new MokvError('USAGE', `invalid context name ${quoted(name)}: must be ${expected}`);
 }
 
-function rejectTlsFlags({
-  cacert,
-  cert,
-  key,
-  serverName,
-}: OptionsOf<typeof addContextFlags>): void {
+function rejectTlsFlags({ cacert, cert, key, serverName }: Fields): void {
   const flags = { '--cacert': cacert, '--cert': cert, '--key': key, '--server-name': serverName };
-  const given = Object.entries(flags).find(([, value]) => value !== undefined);
+  const given = Object.entries(flags).find(([, value]) => value);
   if (given === undefined) return;
   throw new MokvError('USAGE', `--insecure and ${given[0]} are mutually exclusive`, {
     hint: 'certificate flags require TLS; pass only one of the two',
   });
 }
 
-function rejectExistingContext({ contexts }: SavedContexts, name: string): void {
+export function rejectExistingContext({ contexts }: SavedContexts, name: string, hint: Hint): void {
   if (!Object.hasOwn(contexts, name)) return;
-  throw new MokvError('ALREADY_EXISTS', `context ${quoted(name)} already exists`, {
-    hint: "use 'mokv context add --force' to overwrite it",
-  });
+  throw new MokvError('ALREADY_EXISTS', `context ${quoted(name)} already exists`, { hint });
 }
 
 /** Pins a context to a cluster ID, so that connections to any other cluster are rejected. */

@@ -1,6 +1,7 @@
 import { chmod, mkdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import {
   type CommandResult,
   type CommandRun,
@@ -80,6 +81,9 @@ describe('context add, use, rename and remove', () => {
   it.each([
     ['add dev', 4, 'context "dev" already exists'],
     ['add a/b', 2, 'invalid context name "a/b": must be 1 to 63 letters, digits, dots, - or _'],
+    ['set none --production', 3, 'context "none" not found'],
+    ['set dev', 2, 'nothing to change'],
+    ['set dev --cert=', 2, '--cert is empty'],
     ['use none', 3, 'context "none" not found'],
     ['remove none', 3, 'context "none" not found'],
     ['rename none x', 3, 'context "none" not found'],
@@ -99,6 +103,59 @@ describe('context add, use, rename and remove', () => {
       line: `mokv: ${message}`,
     });
     expect(await readFile(file, 'utf8')).toBe(text);
+  });
+});
+
+describe('context set', () => {
+  const cluster = '0123456789abcdef';
+  const tls = { endpoints: ['a:1'], cacert: '/ca', cert: '/c', key: '/k', cluster };
+  const token = { cacert: 'system', cert: '/bob.token' };
+
+  it.each<[string, object, object]>([
+    ['--production', tls, { ...tls, production: true }],
+    ['--no-production', { ...tls, production: true }, tls],
+    [
+      '-e b:1,c:1',
+      { ...tls, production: true },
+      { ...tls, production: true, endpoints: ['b:1', 'c:1'] },
+    ],
+    ['--cert /new', tls, { ...tls, cert: '/new' }],
+    ['--no-pin --no-server-name', { ...tls, serverName: 'kv' }, { ...tls, cluster: undefined }],
+    ['--token-file /t', tls, { ...tls, cert: undefined, key: undefined, tokenFile: '/t' }],
+    ['--cert /c --key /k', token, { cert: '/c', key: '/k' }],
+    ['--cacert system', { ...token, cacert: '/ca' }, token],
+    ['--insecure', { cacert: '/ca', serverName: 'kv' }, { insecure: true }],
+    ['--cacert /ca', { insecure: true }, { cacert: '/ca' }],
+    ['--no-insecure', { insecure: true }, {}],
+  ])('%s changes only that', async (flags, before, after) => {
+    await save(`# mine\ncontexts:\n  dev: ${JSON.stringify(before)}\n`);
+    expect(await mokv(`context set dev ${flags}`)).toEqual({ exit: 0, stdout: 'OK\n', stderr: '' });
+    const text = await readFile(file, 'utf8');
+    expect(parse(text)).toEqual({ contexts: { dev: after } });
+    expect(text).toContain('# mine');
+  });
+
+  it.each<[string, object, string]>([
+    ['add dev --production --force', tls, 'endpoints and credentials'],
+    ['add dev --production --force', { endpoints: ['a:1'] }, 'endpoints'],
+    ['add dev -e b:1 --cert /new --force', tls, 'credentials'],
+    ['add dev --force', token, 'credentials'],
+    ['set dev --insecure', tls, 'credentials'],
+    ['set dev --cert /c', token, 'credentials'],
+  ])('is suggested instead of %s on %j', async (line, before, lost) => {
+    const text = JSON.stringify({ contexts: { dev: before } });
+    await save(text);
+    const { exit, stderr } = await mokv(`context ${line}`);
+    expect(stderr).toMatch(new RegExp(`would lose its ${lost}\nhint: 'mokv context set dev'`));
+    expect([exit, await readFile(file, 'utf8')]).toEqual([2, text]);
+  });
+
+  it('is not needed to replace a whole context', async () => {
+    await save(JSON.stringify({ contexts: { dev: tls } }));
+    expect((await mokv('context add dev')).stderr).toContain('context set dev');
+    expect((await mokv('context add dev -e b:1 --token-file /t --force')).exit).toBe(0);
+    const { contexts } = parse(await readFile(file, 'utf8'));
+    expect(contexts.dev).toEqual({ endpoints: ['b:1'], tokenFile: '/t' });
   });
 });
 

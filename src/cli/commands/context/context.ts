@@ -7,6 +7,8 @@ import {
   addContextFlags,
   removeContext,
   renameContext,
+  setContext,
+  setContextFlags,
   useContext,
 } from './change-contexts.ts';
 import { importContext, importContextFlags } from './import-context.ts';
@@ -34,11 +36,22 @@ export const command: GroupDeclaration = {
       schema: nameSchema,
       action: addContext,
     }),
+    set: defineCommand({
+      sentence: 'Change the given settings of a context, and keep the others.',
+      examples: ['mokv context set prod --production', 'mokv context set prod -e n1,n2,n3'],
+      exitCodes: [0, 2, 3],
+      notes: 'To switch between a token and a certificate, pass --token-file, or --cert and --key.',
+      arguments: [argument('<context>', 'context name')],
+      flags: setContextFlags,
+      connection: 'none',
+      schema: nameSchema,
+      action: setContext,
+    }),
     import: defineCommand({
       sentence: 'Save an access file as a context.',
       examples: [
         'mokv context import bob.mokv',
-        'mokv context import - --name prod --use < bob.mokv',
+        'mokv context import - --name prod --production --use < bob.mokv',
       ],
       exitCodes: [0, 2, 4],
       notes:

@@ -56,6 +56,16 @@ it('replaces a context only with --force, and removes the old secrets', async ()
   expect(await imported()).toEqual([]);
 });
 
+it('marks a context as production, and keeps its secrets when the mark changes', async () => {
+  const show = async () => JSON.parse((await mokv('context show bob -j')).stdout);
+  await mokv('context import - --force --production', {}, access);
+  const marked = await show();
+  expect(marked.production).toBe(true);
+  await mokv('context set bob --no-production');
+  expect(await show()).toEqual({ ...marked, production: false });
+  expect(await imported()).toHaveLength(1);
+});
+
 it('never treats file contents as a path, and keeps the current context', async () => {
   const [own = ''] = await imported();
   const hostile = formatAccess({

@@ -11,12 +11,10 @@ import { systemCa } from '../../../client/contexts/connection-environment.ts';
 import { readDevCluster } from '../../../client/contexts/dev-cluster-file.ts';
 import { tokenSuffix } from '../../../client/contexts/parse-contexts.ts';
 import { makePrivateDirectory, writeNewFile } from '../../../pki/private-file.ts';
-import { MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';
 import { isMissingFile, toReadError } from '../../../shared/files/file-error.ts';
 import { describeValidityError } from '../../../shared/net/certificate-validity.ts';
 import { sh } from '../../../shared/text/hint.ts';
-import { quoted } from '../../../shared/text/quoted.ts';
 import { rejectSecret } from '../../../shared/text/secret-text.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { flag } from '../../framework/arguments/flags.ts';
@@ -24,12 +22,19 @@ import { readDocument } from '../../framework/arguments/read-input.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
 import type { Environment } from '../../framework/environment.ts';
 import { printNote, printResult, printWarning } from '../../framework/output/output.ts';
-import { changeContexts, checkName, importDirectory } from './change-contexts.ts';
+import {
+  changeContexts,
+  checkName,
+  importDirectory,
+  productionFlag,
+  rejectExistingContext,
+} from './change-contexts.ts';
 
 export const importContextFlags = [
   flag('--name <new>', 'context name (defaults to the user name)'),
   flag('--use', 'make it the current context'),
-  flag('--force', 'overwrite an existing context'),
+  productionFlag,
+  flag('--force', 'replace an existing context'),
 ];
 
 export async function importContext(
@@ -138,16 +143,14 @@ async function saveContext(
     };
     let current = false;
     await changeContexts(environment, (document, saved) => {
-      if (Object.hasOwn(saved.contexts, name) && !options.force) {
-        throw new MokvError('ALREADY_EXISTS', `context ${quoted(name)} already exists`, {
-          hint: 'choose another name with --name, or overwrite it with --force',
-        });
-      }
+      const hint = 'choose another name with --name, or replace it with --force';
+      if (!options.force) rejectExistingContext(saved, name, hint);
       // Switch to the imported context automatically only if the user has no cluster configured yet. Otherwise, the
       // import would silently redirect their commands to a different cluster.
       const isFirst = saved.current === undefined && !hasDefaultCluster(environment);
       current = options.use || isFirst || saved.current === name;
-      const production = access.production || saved.contexts[name]?.production || undefined;
+      const production =
+        options.production || access.production || saved.contexts[name]?.production || undefined;
       const fields = { endpoints, ...files, serverName, cluster, production };
       document.setIn(['contexts', name], document.createNode(fields));
       if (current) document.setIn(['current'], name);
