@@ -36,7 +36,10 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`delete`, `watch` or `retention` takes a `*` literally',
     '`--` after the flags; for `watch`, `--prefix`; for `delete`, `--if-exists`',
   ],
-  'ambiguous-time': ['Daylight saving time repeats or skips a local time', 'Add a UTC offset'],
+  'ambiguous-time': [
+    'Daylight saving time repeats or skips the time of `--at` or `revert --to`, and the keys changed between its two readings',
+    'Add a UTC offset',
+  ],
   'clock-skew': ['A time matches several versions, because a clock was wrong', 'Pass a revision'],
   'shell-syntax': [
     'A word typed in the REPL, or a key that a REPL script writes, looks like shell syntax, such as `job&`',

@@ -1,7 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
 import { allowReadableFiles } from '../../shared/files/private-mode.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { parseDuration } from './arguments/flags.ts';
 import {
@@ -26,7 +25,7 @@ export async function runAction(context: CommandContext, parsed: ParsedCommand):
   const { options } = run;
   // Reject an invalid MOKV_STRICT now, and not on the day that a check fails.
   isStrict(run.environment);
-  await checkSafety(run, parsed.risk, ...Object.values(options).map(riskOf));
+  await checkSafety(run, parsed.risk);
   using _ = command.getOptionValue('allowReadableFiles') ? allowReadableFiles() : undefined;
   const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
   if (declaration.connection === 'none') return await act();
@@ -46,11 +45,6 @@ export function createRun(context: CommandContext, parsed: ParsedCommand): Local
   // The REPL and the dashboard pass their environment on to the commands that they run.
   const environment = { ...context.environment, ...(options.strict && { strict: 'true' }) };
   return Object.assign(withOptions(context, options), { parsed, environment });
-}
-
-/** A flag's parser cannot ask or warn, so it returns its risk with the value. */
-function riskOf(value: unknown): Risk | undefined {
-  return (value as { readonly risk?: Risk } | undefined)?.risk;
 }
 
 /** Fills in omitted flags from the environment and resolves the output format. */

@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 
 const node = nodeForEachTest();
@@ -108,16 +108,6 @@ it('refuses a wrong result in a script and at a terminal', async () => {
     expect(stderr).toContain('[ignored-condition]');
   }
 });
-
-it.each(['get a --at', 'history a --since', 'revert a --to', 'events --since'])(
-  '"%s" checks for a time that daylight saving time repeats',
-  async (words) => {
-    vi.stubEnv('TZ', 'Europe/Berlin');
-    onTestFinished(() => void vi.unstubAllEnvs());
-    const { exit, stderr } = await node.run(`${words} 2025-10-26T02:30 --strict`);
-    expect([exit, stderr]).toEqual([2, expect.stringContaining('[ambiguous-time]')]);
-  },
-);
 
 it.each([
   ['delete tmp/', 'folder-as-key'],

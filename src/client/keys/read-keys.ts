@@ -1,4 +1,7 @@
-import type { PastTime } from '../../shared/time/past-time.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
+import { refusal } from '../../shared/safety-checks.ts';
+import type { UncertainTime } from '../../shared/time/past-time.ts';
 import type { ItemRead, KeyRange, MatchOptions, ReadOptions } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { singleKeyRange } from './key-range.ts';
@@ -38,14 +41,14 @@ export async function readKeys(
 export async function readKeysAt(
   client: KvClient,
   keys: readonly string[],
-  time: PastTime,
+  time: UncertainTime,
   read: ReadOptions,
 ): Promise<(ItemRead | undefined)[]> {
   let revision = 0;
   for (let start = 0; start < keys.length; start += limits.concurrentTimeQueries) {
     const queries = keys
       .slice(start, start + limits.concurrentTimeQueries)
-      .map((key) => client.revisionAt(singleKeyRange(key), time, read));
+      .map((key) => resolveTime(client, singleKeyRange(key), time, read));
     revision = Math.max(revision, ...(await Promise.all(queries)));
   }
   const items: (ItemRead | undefined)[] = [];
@@ -79,7 +82,7 @@ export async function hasKey(client: KvClient, range: KeyRange, read: MatchOptio
 }
 
 /** A revision or a time. */
-export type RevisionOrTime = number | PastTime;
+export type RevisionOrTime = number | UncertainTime;
 
 /** Returns the options for reading a range at a past revision or time. */
 export async function readAsOf(
@@ -89,6 +92,26 @@ export async function readAsOf(
   read: ReadOptions,
 ): Promise<ReadOptions> {
   if (past === undefined) return read;
-  const revision = typeof past === 'number' ? past : await client.revisionAt(range, past, read);
+  const revision = typeof past === 'number' ? past : await resolveTime(client, range, past, read);
   return { ...read, revision, kept: true };
+}
+
+/** Converts a time to a revision. Refuses a time with two readings, unless the range is the same at both. */
+async function resolveTime(
+  client: KvClient,
+  range: KeyRange,
+  { laterMs, risk, ...time }: UncertainTime,
+  read: ReadOptions,
+): Promise<number> {
+  if (laterMs === undefined || !risk) return client.revisionAt(range, time, read);
+  const later = await client.revisionAt(range, { timeMs: laterMs }, read);
+  const earlier = await orFailure(client.revisionAt(range, time, read), ['NOT_FOUND', 'COMPACTED']);
+  if (earlier instanceof MokvError) throw refusal(risk);
+  if (earlier === later) return later;
+  for await (const message of client.history(range, { ...read, fromRevision: earlier + 1 })) {
+    if (message.type === 'start') continue;
+    if (message.revision <= later) throw refusal(risk);
+    break;
+  }
+  return later;
 }

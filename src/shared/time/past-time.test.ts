@@ -99,11 +99,16 @@ it.each([
 it.each([
   ['2025-10-26 02:30', '2025-10-26T00:30Z', /twice.*02:30:00 .02:00' or '.*02:30:00 .01:00'/],
   ['2:30', '2025-10-26T00:30Z', /occurred twice/],
-  ['2025-03-30 02:30', '2025-03-30T01:30Z', /skipped.*'2025-03-30 02:30:00 .01:00'/],
-])('reads %s in Berlin as %s, like 0.3, and reports the risk', (text, utc, report) => {
+  ['2025-03-30 02:30', '2025-03-30T00:30Z', /skipped.*'2025-03-30 02:30:00 .01:00'/],
+])('reads %s in Berlin as %s or an hour later', (text, utc, report) => {
   vi.stubEnv('TZ', 'Europe/Berlin');
   const time = tryParsePastTime(text, Date.parse('2025-10-26T12:00Z'));
-  expect(time).toMatchObject({ timeMs: Date.parse(utc), risk: { check: 'ambiguous-time' } });
+  const timeMs = Date.parse(utc);
+  expect(time).toMatchObject({
+    timeMs,
+    laterMs: timeMs + 3_600_000,
+    risk: { check: 'ambiguous-time' },
+  });
   expect(JSON.stringify(time)).toMatch(report);
 });
 

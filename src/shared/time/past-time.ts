@@ -5,8 +5,8 @@ import { formatUtcOffset, isLocalOffset, localOffsetsAround, offsetsOfZone } fro
 /** An absolute time in Unix milliseconds, or a duration before the cluster's current time. */
 export type PastTime = { readonly timeMs: number } | { readonly agoMs: number };
 
-/** Has a risk if daylight saving time repeats or skips the time, which is then read with the earlier UTC offset. */
-export type UncertainTime = PastTime & { readonly risk?: Risk };
+/** If daylight saving time repeats or skips a local time, `timeMs` is the earlier reading and `laterMs` the other. */
+export type UncertainTime = PastTime & { readonly laterMs?: number; readonly risk?: Risk };
 
 /** A well-formed time whose zone is unknown or ambiguous. */
 interface AmbiguousTime {
@@ -129,9 +129,11 @@ function inLocalZone({ hour }: Fields, wallClockMs: number, nowMs: number): Unce
   if (afterMs === undefined || hour === undefined || wallClockMs - afterMs > nowMs)
     return { timeMs };
   const what = afterMs < beforeMs ? 'occurred twice' : 'was skipped';
-  const message = `the local time ${what} because of daylight saving time, and is read as ${formatUtcOffset(beforeMs)}`;
+  const message = `the local time ${what} because of daylight saving time, and its two readings give different results`;
   const hint = `use ${formatChoices(wallClockMs, offsets)}`;
-  return { timeMs, risk: { check: 'ambiguous-time', message, hint } };
+  const risk = { check: 'ambiguous-time', message, hint } as const;
+  const otherMs = wallClockMs - afterMs;
+  return { timeMs: Math.min(timeMs, otherMs), laterMs: Math.max(timeMs, otherMs), risk };
 }
 
 /** Returns the local UTC offset, or both offsets if a DST transition repeats or skips the time. */

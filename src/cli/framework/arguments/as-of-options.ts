@@ -19,12 +19,12 @@ export function parseRevisionOrTime(text: string): RevisionOrTime {
 
 /**
  * Parses the start of a period, given as a revision or a time. Subtracts 1 ms from an absolute time, so that the period
- * includes changes made at exactly that time.
+ * includes changes made at exactly that time. Of two readings, the earlier one covers both periods.
  */
 export function parsePeriodStart(text: string): RevisionOrTime {
   if (/^\d+$/.test(text)) return parseWholeNumber(text);
   const time = parseExactTime(text, 'a revision or a time');
-  return 'agoMs' in time ? time : { ...time, timeMs: Math.max(time.timeMs - 1, 0) };
+  return 'agoMs' in time ? time : { timeMs: Math.max(time.timeMs - 1, 0) };
 }
 
 /** Parses the start of a period to Unix milliseconds, using the local clock. */
@@ -38,7 +38,9 @@ function parseTime(text: string, what: string): UncertainTime {
   if ('agoMs' in time || /\d[.,]\d/.test(text)) return time;
   // Round up to the end of the second. `mokv history` prints timestamps without milliseconds, so a timestamp copied
   // from its output would otherwise fall just before the change that it refers to.
-  return { ...time, timeMs: Math.min(time.timeMs + 999, unixTimeMs()) };
+  const round = (timeMs: number): number => Math.min(timeMs + 999, unixTimeMs());
+  const later = time.laterMs === undefined ? {} : { laterMs: round(time.laterMs) };
+  return { ...time, timeMs: round(time.timeMs), ...later };
 }
 
 function parseExactTime(text: string, what: string): UncertainTime {
