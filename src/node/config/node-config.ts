@@ -84,8 +84,6 @@ export interface NodeConfig {
   /** Gossip addresses of members to join. */
   readonly startJoinAddresses: readonly HostPort[];
   readonly bootstrap: boolean;
-  /** Whether a safety check stops the node instead of logging a warning. */
-  readonly isStrict?: boolean;
   /** Names of the nodes that bootstrap the cluster together; empty if none are configured. */
   readonly founders: readonly string[];
   /** Set for a node with TLS that bootstraps by itself (membership/founding-record.ts). */

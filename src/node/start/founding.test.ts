@@ -95,13 +95,14 @@ describe('a node that has lost its data directory', () => {
   });
 });
 
-describe('an empty MOKV_JOIN', () => {
+describe.each(['MOKV_JOIN', 'MOKV_FOUNDERS', 'MOKV_START_JOIN_ADDRS'])('an empty %s', (name) => {
   const start = async (flags?: Flags) =>
-    prepareStart(await home.load(flags, { MOKV_JOIN: '' }), home.log);
+    prepareStart(await home.load(flags, { [name]: '' }), home.log);
 
   it('stops an empty node before it creates anything', async () => {
     await expect(start()).rejects.toMatchObject({
       code: 'CONFIG',
+      message: expect.stringContaining(`${name} is empty`),
       hint: expect.stringContaining('--bootstrap'),
     });
     expect(existsSync(home.path(''))).toBe(false);
@@ -111,8 +112,13 @@ describe('an empty MOKV_JOIN', () => {
     await start({ bootstrap: true });
     await createData();
     await start();
-    expect(home.warnings.join()).not.toContain('MOKV_JOIN');
+    expect(home.warnings.join()).not.toContain(name);
   });
+});
+
+it('does not bootstrap in the default directory while MOKV_DATA_DIR is empty', async () => {
+  const loaded = await home.load({ bootstrap: true }, { MOKV_DATA_DIR: '' });
+  await expect(prepareStart(loaded, home.log)).rejects.toThrow('[empty-setting]');
 });
 
 it('remembers a cluster that it has seen until the file in its hint is deleted', async () => {

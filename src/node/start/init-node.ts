@@ -44,7 +44,7 @@ export async function initNode(loaded: LoadedConfig, log: Logger): Promise<InitR
   const prepared = { ...loaded, provisionDirectory: isFirstNode ? directory : undefined };
   const hasNewAuthority = !(await exists(join(directory, 'ca.pem')));
   await checkPathsAndAddresses(loaded, log);
-  if (isFirstNode) await checkEmptyInputs(loaded, log);
+  if (isFirstNode) await checkEmptyInputs(loaded);
   if (!hasNewAuthority) await requireSigner(directory);
   else if (isFirstNode) await prepareStart(prepared, log);
   else throw missingAuthorityError(directory);

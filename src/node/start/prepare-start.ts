@@ -4,11 +4,11 @@ import { race } from '../../shared/async/abort.ts';
 import { MokvError, messageOf, withHint } from '../../shared/errors.ts';
 import { errnoCodeOf, missingPathOf } from '../../shared/files/file-error.ts';
 import { readTextFile } from '../../shared/files/small-file.ts';
-import { describeRisk, type Risk, refusal } from '../../shared/safety-checks.ts';
+import { refusal } from '../../shared/safety-checks.ts';
 import { sh } from '../../shared/text/hint.ts';
 import { checkAddresses } from '../config/check-addresses.ts';
 import { checkTlsFiles } from '../config/check-tls-files.ts';
-import { type ConfigKeyName, joinVariable, tlsFileKeys } from '../config/config-keys.ts';
+import { type ConfigKeyName, environmentNameOf, tlsFileKeys } from '../config/config-keys.ts';
 import { withConfigSource } from '../config/error-source.ts';
 import type { LoadedConfig } from '../config/load-config.ts';
 import { readManagedEntries } from '../config/managed-file.ts';
@@ -105,7 +105,7 @@ export async function checkPathsAndAddresses(loaded: LoadedConfig, log: Logger):
     );
   }
   await checkAddresses(loaded, log);
-  if (config.bootstrap) await checkEmptyInputs(loaded, log);
+  if (config.bootstrap) await checkEmptyInputs(loaded);
 }
 
 /** Runs before the directory is initialized, which would keep `mokv data restore` from using it. */
@@ -137,25 +137,20 @@ async function rejectInheritedInsecure({ config, values, sources }: LoadedConfig
  * Call this for a node that bootstraps. An empty variable counts as unset, but is often the output of a command that
  * failed, as in MOKV_JOIN="$(mokv invite -q)".
  */
-export async function checkEmptyInputs(loaded: LoadedConfig, log: Logger): Promise<void> {
+export async function checkEmptyInputs(loaded: LoadedConfig): Promise<void> {
   const { config, sources } = loaded;
   const isIntended =
     foundsAlone(config) && (sources.bootstrap.type !== 'default' || config.founders.length > 0);
-  const emptyInputs = loaded.emptyInputs.filter((name) => name !== joinVariable || !isIntended);
-  if (emptyInputs.length === 0 || (await readDataOwner(config.dataDir)) !== undefined) return;
-  if (emptyInputs.includes(joinVariable)) {
-    throw new MokvError('CONFIG', `${joinVariable} is empty, and so is ${config.dataDir}`, {
-      hint: `to join a cluster, set it to a token from 'mokv invite'; to create one, unset it or pass --bootstrap`,
-    });
-  }
-  const subject = `${emptyInputs.join(', ')} ${emptyInputs.length === 1 ? 'is' : 'are'} empty`;
-  const risk: Risk = {
-    check: 'empty-setting',
-    message: `${subject}, so this node creates a new cluster`,
-    hint: 'to join an existing cluster, rerun the command with a value; to create one, unset it',
-  };
-  if (config.isStrict) throw refusal(risk, 'CONFIG');
-  log.warn({ warning: `${describeRisk(risk)}; ${risk.hint}` }, 'creating a new cluster');
+  // Even a node that is meant to bootstrap may already have its data in the directory that the variable should name.
+  const empty = loaded.emptyInputs.filter(
+    (name) => !isIntended || name === environmentNameOf('data-dir'),
+  );
+  if (empty.length === 0 || (await readDataOwner(config.dataDir)) !== undefined) return;
+  const subject = `${empty.join(', ')} ${empty.length === 1 ? 'is' : 'are'} empty`;
+  const message = `${subject}, so this node would create a new cluster in ${config.dataDir}`;
+  const flag = empty.includes(environmentNameOf('data-dir')) ? '' : ' or pass --bootstrap';
+  const hint = `to use an existing cluster, supply the value; to create one, unset it${flag}`;
+  throw refusal({ check: 'empty-setting', message, hint }, 'CONFIG');
 }
 
 /** Resolves with the paths of the first-start files, after checking that they can be created. */

@@ -26,8 +26,8 @@ export const foundingMutants: readonly Mutant[] = [
     unitTest: startTest,
   },
   {
-    ...one('founding: an empty MOKV_JOIN only causes a warning', prepareStart, {
-      'if (emptyInputs.includes(joinVariable))': 'if (!emptyInputs)',
+    ...one('founding: an empty MOKV_JOIN is ignored', prepareStart, {
+      'if (config.bootstrap) await checkEmptyInputs(loaded);': '',
     }),
     unitTest: startTest,
   },

@@ -202,27 +202,15 @@ describe('an empty variable or flag', () => {
       { MOKV_START_JOIN_ADDRS: '' },
       'MOKV_START_JOIN_ADDRS, --founders are',
     ],
-  ])('causes a warning from %j', async (words, env, subject) => {
+  ])('stops %j', async (words, env, subject) => {
     expect(await run(words, env)).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining(`${subject} empty, so this node creates a new cluster`),
-    });
-  });
-
-  it.each([
-    [['init', '--strict'], {}, 2],
-    [['serve', '--strict'], {}, 78],
-    [['serve', '--repl', '--strict'], {}, 78],
-    [check, { MOKV_STRICT: '1' }, 78],
-  ])('stops %j in strict mode', async (words, env, code) => {
-    expect(await run(words, { MOKV_FOUNDERS: '', ...env })).toMatchObject({
-      code,
-      stderr: expect.stringContaining('[empty-setting]'),
+      code: words[0] === 'init' ? 2 : 78,
+      stderr: expect.stringContaining(`${subject} empty, so this node would create a new cluster`),
     });
   });
 
   it.each([[['init']], [['serve']], [['serve', '--repl']], [check]])(
-    'always stops %j if it is MOKV_JOIN',
+    'stops %j if it is MOKV_JOIN',
     async (words) => {
       expect(await run(words, { MOKV_JOIN: '' })).toMatchObject({
         code: words[0] === 'init' ? 2 : 78,
@@ -231,7 +219,7 @@ describe('an empty variable or flag', () => {
     },
   );
 
-  it('causes no warning if the node has data or does not bootstrap', async () => {
+  it('is ignored if the node has data or does not bootstrap', async () => {
     const env = { MOKV_JOIN: '' };
     expect(await run(check, env, root)).toMatchObject({ code: 0, stderr: '' });
     const joiner = await run([...check, '--insecure', '--start-join-addrs=127.0.0.1:1'], env);

@@ -3,7 +3,7 @@ import { effectiveConfig, renderEffective } from '../../../node/config/effective
 import type { LoadedConfig } from '../../../node/config/load-config.ts';
 import { memoryWarnings } from '../../../node/config/warnings.ts';
 import type { Logger } from '../../../node/runtime/logger.ts';
-import { checkEmptyInputs, checkStart } from '../../../node/start/prepare-start.ts';
+import { checkStart } from '../../../node/start/prepare-start.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
@@ -35,11 +35,6 @@ export async function printConfig(
   const { output, quiet } = options;
   if (isJson(output)) await write(stdout, `${jsonText(effectiveConfig(loaded))}\n`);
   else if (!quiet) await write(stdout, `${renderEffective(loaded)}\n`);
-}
-
-/** For a node that logs to a file, where this startup warning would go unnoticed. */
-export async function printEmptyInputs(run: LocalRun, loaded: LoadedConfig): Promise<void> {
-  if (loaded.config.bootstrap) await checkEmptyInputs(loaded, createWarningPrinter(run));
 }
 
 /** Returns a logger that prints the startup checks' warnings and discards everything else. */

@@ -4,16 +4,16 @@ import type { ConfigInput } from '../../../node/config/config-source.ts';
 import { type LoadedConfig, loadConfig } from '../../../node/config/load-config.ts';
 import { wasHeld } from '../../../node/storage/hold-marker.ts';
 import type { CommandContext } from '../../framework/command-context.ts';
-import { configVariables, isStrict, workingDirectory } from '../../framework/environment.ts';
+import { configVariables, workingDirectory } from '../../framework/environment.ts';
 
 /** The node configuration from these flags, the environment and the configuration file. */
-export async function loadNodeConfig(
+export function loadNodeConfig(
   { environment }: CommandContext,
   flags: ConfigInput['flags'],
   managedFile?: ConfigInput['managedFile'],
   env: ConfigInput['env'] = configVariables(),
 ): Promise<LoadedConfig> {
-  const loaded = await loadConfig({
+  return loadConfig({
     flags,
     env,
     home: environment.home,
@@ -22,7 +22,6 @@ export async function loadNodeConfig(
     canBeManaged: true,
     managedFile,
   });
-  return { ...loaded, config: { ...loaded.config, isStrict: isStrict(environment) } };
 }
 
 /** Like `loadNodeConfig`, but hold-version defaults to how the node was last started. */

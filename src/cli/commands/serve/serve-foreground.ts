@@ -14,10 +14,8 @@ import type { NodeFlags } from '../shared/nodes/child-node.ts';
 import { runEmbeddedNode } from '../shared/nodes/embedded-node.ts';
 import { openDashboard, openRepl, requireTerminal } from '../shared/nodes/foreground.ts';
 import type { StartedNode } from '../shared/nodes/node-report.ts';
-import { printEmptyInputs } from './check-config.ts';
 import type { JoinOption } from './join.ts';
 import { joinIfInvited } from './join-option.ts';
-import { loadNodeConfig } from './node-config.ts';
 
 const limits = { probeMs: 2000 } as const;
 
@@ -69,7 +67,6 @@ async function joinFirst(
   }
   const { flags, notes } = await joinIfInvited(run, given, invitation);
   for (const note of notes) await printNote(run, note);
-  await printEmptyInputs(run, await loadNodeConfig(run, flags));
   return flags;
 }
 

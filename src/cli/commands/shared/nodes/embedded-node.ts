@@ -2,7 +2,6 @@ import { LinkedAbortController, onAbort } from '../../../../shared/async/abort.t
 import { MokvError } from '../../../../shared/errors.ts';
 import { formatHostPort } from '../../../../shared/net/host-port.ts';
 import type { CommandContext, LocalRun } from '../../../framework/command-context.ts';
-import { isStrict } from '../../../framework/environment.ts';
 import { ReportedExit } from '../../../framework/exit-codes.ts';
 import { printNote } from '../../../framework/output/output.ts';
 import { withStatusLine } from '../../../framework/output/progress.ts';
@@ -22,9 +21,7 @@ export async function runEmbeddedNode(
   flags: NodeFlags,
   foreground: Foreground,
 ): Promise<void> {
-  const child = new ChildNode({
-    flags: { ...flags, strict: isStrict(run.environment) || undefined },
-  });
+  const child = new ChildNode({ flags });
   using _ = onAbort(run.signal, () => void child.stop());
   const [result] = await Promise.allSettled([runForeground(run, child, foreground)]);
   const { isClean, description, reason } = await withStatusLine(run, 'stopping the node', () =>
