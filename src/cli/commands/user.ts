@@ -16,7 +16,7 @@ import {
 } from '../framework/command-context.ts';
 import { noteWriter, printNote } from '../framework/output/output.ts';
 import type { SchemaParts } from '../framework/output/schema-parts.ts';
-import { checkSafety, isLiteral } from '../framework/safety.ts';
+import { warnOrRefuse } from '../framework/safety.ts';
 import { issueFlags } from './shared/users/credential-flags.ts';
 import { issueFile, printIssued, rejectAccessFileFlags } from './shared/users/issue-file.ts';
 import { removedUserSchema, removeSubject } from './shared/users/remove-subject.ts';
@@ -95,12 +95,13 @@ async function addUser(run: Run<typeof addFlags>, name: string): Promise<void> {
   const change = { name, add: true, ...buildGrant(run.options) };
   const hasFile = run.options.out !== undefined;
   if (!hasFile) rejectAccessFileFlags(run.options, ['credential', 'ttl', 'dir']);
-  if (name.includes(':') && !isLiteral(run)) {
+  if (name.includes(':') && !run.parsed?.literals?.includes(name)) {
     // The message omits the name, in case it contains a password.
-    await checkSafety(run, {
+    warnOrRefuse(run, {
       check: 'password-in-name',
-      message: "the colon is part of the user's name; unlike in etcdctl, it sets no password",
-      hint: "set passwords with 'mokv user passwd NAME', or put -- before the name if you mean it",
+      message:
+        "the name has a colon; unlike in etcdctl, NAME:PASSWORD would all become the user's name",
+      hint: "set passwords with 'mokv user passwd NAME', or, for a name with a colon, put the flags first and -- before the name",
     });
   }
   await (hasFile ? changeWithFile(run, change) : changeSubject(run, change));

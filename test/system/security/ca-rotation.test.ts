@@ -101,16 +101,13 @@ describe('CA rotation in an invited cluster under steady writes', () => {
     expect(await readAll('ca.pem')).toEqual(before);
   });
 
-  it('warns that a copy of the CA starts a separate rotation', async () => {
+  it('refuses a separate rotation in a copy of the CA', async () => {
     const copy = await mkdtemp(join(directory, 'copy-'));
     for (const name of ['ca.pem', 'ca-key.pem', 'root-client.pem', 'root-client-key.pem'])
       await copyFile(file(n1, name), join(copy, name));
-    const strict = `cert rotate-ca trust --dir ${copy} --strict`;
-    expect(await run(n1, strict)).toMatchObject(failure(2, '[separate-rotation]'));
-    expect(await run(n1, `cert rotate-ca trust --dir ${copy}`)).toMatchObject(
-      failure(0, 'a separate rotation'),
-    );
-    await mustRun(n1, `${strict} --offline`);
+    const trust = `cert rotate-ca trust --dir ${copy}`;
+    expect(await run(n1, `${trust} --force -y`)).toMatchObject(failure(2, '[separate-rotation]'));
+    await mustRun(n1, `${trust} --offline`);
     await rm(copy, { recursive: true });
   });
 

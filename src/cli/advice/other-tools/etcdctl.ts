@@ -112,7 +112,10 @@ export const etcdctlCommands: ForeignCommands = {
       flags.size === 0
         ? undefined
         : {
-            ...command('user add', [user]),
+            // With either flag, etcdctl too takes a colon as part of the name.
+            ...(user.includes(':')
+              ? { words: ['user', 'add', '--', user] }
+              : command('user add', [user])),
             ...(flags.has('--new-user-password') && { caveat: passwordCaveat }),
           },
   },

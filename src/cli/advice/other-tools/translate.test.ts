@@ -36,7 +36,7 @@ const translations = [
   ['del "" --prefix', '! delete --all'],
   ['put k v --prev-kv', 'set k v --prev'],
   ['endpoint health --cluster -w json', 'health --all -w json'],
-  ['user add system:node --no-password', 'user add system:node'],
+  ['user add system:node --no-password', 'user add -- system:node'],
   ['kv get -keys -stale a/', 'list a/ --delimiter / --consistency stale'],
   ['kv put -cas k @file', 'set k @file --if-absent'],
   ['kv put k', "set k ''"],

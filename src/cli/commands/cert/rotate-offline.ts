@@ -22,9 +22,9 @@ import {
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, orFailure, wrapError } from '../../../shared/failures.ts';
 import { invariant } from '../../../shared/invariant.ts';
+import { refusal } from '../../../shared/safety-checks.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { printResult } from '../../framework/output/output.ts';
-import { checkSafety } from '../../framework/safety.ts';
 import { type RotateRun, withDefaultIdentity } from './rotation-options.ts';
 import { awaitProgress, type NodeProgress, type RotationTarget } from './rotation-progress.ts';
 
@@ -92,11 +92,10 @@ export async function checkSeparateRotation(run: RotateRun, directory: string): 
   if (status === undefined || status instanceof MokvError) return;
   const trusted = await readCertificates(authorityPaths(directory).certificate);
   if (!trusted.some(({ fingerprint256 }) => fingerprint256 === status.signerFingerprint)) return;
-  await checkSafety(run, {
+  throw refusal({
     check: 'separate-rotation',
-    target: `directory ${directory}`,
-    message: `${status.nodeId} manages this CA itself, so this starts a separate rotation in ${directory} that the cluster will not follow`,
-    hint: "to rotate the cluster's CA, run the command on a member; to change only this directory, pass --offline ('mokv cert rotate-ca cancel' undoes it)",
+    message: `${status.nodeId} manages this CA itself, so the cluster would not follow a rotation in ${directory}`,
+    hint: "to rotate the cluster's CA, run the command on a member; to change only this directory, pass --offline",
   });
 }
 

@@ -37,17 +37,15 @@ it('warns of a write that does less than it seems to', async () => {
   }
 });
 
-it('adds a user with a colon, but warns that it may have been meant as a password', async () => {
-  expect(await node.run('user add ann:secret --strict')).toMatchObject({
-    exit: 2,
-    stderr: expect.not.stringContaining('secret'),
-  });
-  expect(await node.run('user add system:node')).toMatchObject({
-    exit: 0,
-    stderr: expect.stringContaining('[password-in-name]'),
-  });
+it('adds a user with a colon only after --, and never repeats what may be a password', async () => {
+  const script = ['repl', '-c', 'user add ann:secret'];
+  for (const line of ['user add ann:secret -q', 'user add ann:secret --', script]) {
+    const { exit, stdout, stderr } = await node.run(line);
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('[password-in-name]')]);
+    expect(stdout + stderr).not.toContain('secret');
+  }
   expect(await node.run('user add --strict -- system:api')).toMatchObject({ exit: 0, stderr: '' });
-  expect((await node.run('user list')).stdout).toMatch(/^system:api\t.*\nsystem:node\t.*\n$/);
+  expect((await node.run('user list')).stdout).toMatch(/^system:api\t.*\n$/);
 });
 
 it.each([
