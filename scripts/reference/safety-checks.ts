@@ -84,15 +84,15 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
 
   // Programs
   'empty-prefix': [
-    'A prefix of `run` is empty, or its keys become unreadable',
+    'A prefix of `run` is empty, or becomes unreadable after the start',
     '`--allow-empty`, or omit the prefix',
   ],
   'readable-files': [
     'A private file would be on a [file system without permissions](files.md#file-systems-without-permissions)',
     '`--allow-readable-files`',
   ],
-  'dir-in-use': ['Another `run` is using the `--dir`', '`--share-dir`'],
-  'folder-as-file': ['The output file of `--template` ends with a slash', 'Omit the slash'],
+  'dir-in-use': ['A `run` with other prefixes is using the `--dir`', '`--share-dir`'],
+  'folder-as-file': ['The file of `--template` or `--cache` ends with a slash', 'Name the file'],
   'shadowed-variable': ['An inherited variable hides a key from `run`', '`--skip-var NAME`'],
   'template-type': [
     'A template tests or compares a string as if it were a boolean or number',
@@ -103,7 +103,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`folder["NAME"].keys.size`, or `MAP["size"]` for a key',
   ],
   'program-argument': [
-    '`run`, `lock` or `elect` consumes a word that may be meant for the program',
+    'A flag follows the program of `run` or `lock`, or the only word after the `--` of `elect` could be a value or a program',
     "Put mokv's arguments before `--`, and the program after it",
   ],
 
@@ -121,8 +121,8 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`--force`',
   ],
   'empty-setting': [
-    'A node creates a cluster while `MOKV_FOUNDERS` or a related setting is empty',
-    'Unset it',
+    'A node without data would create a cluster while `MOKV_JOIN`, `MOKV_FOUNDERS` or a related setting is empty',
+    'Unset it, or `--bootstrap`',
   ],
 };
 

@@ -21,6 +21,8 @@ export interface SupervisorOptions {
   /** Later prefixes take precedence. Empty if the service is only registered. */
   readonly prefixes: readonly string[];
   readonly allowEmpty?: boolean | undefined;
+  /** Accepts the readable part of a prefix. Otherwise, a partly readable prefix counts as unreadable. */
+  readonly allowPartial?: boolean | undefined;
   /** Reads the keys once instead of watching them. */
   readonly once?: boolean | undefined;
   readonly cache?: CacheFile | undefined;

@@ -85,7 +85,7 @@ function parseCandidate(run: Run<typeof flags>, given: Candidate): Candidate {
   const hint = 'to run a program: mokv elect NAME VALUE -- PROGRAM';
   if (words.length === 0) {
     const isAmbiguous = afterDashes === 1 && given.value !== undefined && !value.startsWith('-');
-    const message = `${quoted(value)} is parsed as the candidate's value, not as a program`;
+    const message = `${quoted(value)} could be the candidate's value or a program`;
     const fix = `for a value, omit --; ${hint}`;
     if (isAmbiguous) warnOrRefuse(run, { check: 'program-argument', message, hint: fix });
     return given;

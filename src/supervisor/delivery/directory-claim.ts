@@ -2,14 +2,14 @@ import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, readFile, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findProcess } from '../../shared/process/process-table.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
+import { type Risk, refusal } from '../../shared/safety-checks.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
 
 /** A claim is an empty directory that is named like a version of the keys, so programs that skip those skip it too. */
 export const claimPrefix = '..mokv-owner-';
 
-/** Marks an output directory as in use, and detects another running supervisor that uses it. */
+/** Marks an output directory as in use, and detects a running supervisor that delivers other prefixes to it. */
 export class DirectoryClaim {
   readonly #context: SupervisorContext;
   #path: string | undefined;
@@ -21,8 +21,9 @@ export class DirectoryClaim {
   /** Only the first call has an effect. A read-only directory stays unmarked. */
   async take(directory: string, mode: number): Promise<void> {
     if (this.#path !== undefined) return;
-    const { options, reporter } = this.#context;
-    const own = `${await claimOf(process.pid)}${randomBytes(4).toString('hex')}`;
+    const { options } = this.#context;
+    const digest = sha256Of(JSON.stringify(options.prefixes)).slice(0, 16);
+    const own = `${await claimOf(process.pid)}${randomBytes(4).toString('hex')}+${digest}`;
     const path = join(directory, own);
     this.#path = path;
     // Mark first, so that one of two simultaneous starts sees the other. A single delivery leaves no mark, which would
@@ -36,8 +37,10 @@ export class DirectoryClaim {
       if (!name.startsWith(claimPrefix) || name === own) continue;
       const pid = Number.parseInt(name.slice(claimPrefix.length), 10);
       const isLive = name.startsWith(await claimOf(pid));
+      // The claims of 0.6.0 don't record the prefixes.
+      const [, theirs = digest] = name.split('+');
       if (!isLive) await rmdir(join(directory, name)).catch(() => undefined);
-      else if (!options.shareDir) reporter.warn(inUseRisk(directory, pid));
+      else if (theirs !== digest && !options.shareDir) throw refusal(inUseRisk(directory, pid));
     }
   }
 
@@ -58,7 +61,7 @@ async function claimOf(pid: number): Promise<string> {
 function inUseRisk(directory: string, pid: number): Risk {
   return {
     check: 'dir-in-use',
-    message: `another mokv run (pid ${pid}) is using ${directory}, and each would replace the other's files`,
+    message: `another mokv run (pid ${pid}) delivers other prefixes to ${directory}, so each would replace the other's files`,
     hint: 'use a different --dir, or add --share-dir',
   };
 }

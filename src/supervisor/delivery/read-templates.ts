@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { absolutePath, followLinks } from '../../shared/files/follow-links.ts';
 import { readTextFile } from '../../shared/files/small-file.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
+import { type Risk, refusal } from '../../shared/safety-checks.ts';
 import type { TemplateFile } from './output-files.ts';
 
 export interface TemplatePaths {
@@ -17,16 +17,20 @@ export async function readTemplates(
   cache: string | undefined,
   warn: (risk: Risk) => void,
 ): Promise<TemplateFile[]> {
+  const folder = [...pairs.map(({ target }) => target), cache].find((path) => path?.endsWith('/'));
+  if (folder !== undefined) {
+    const message = `${folder} names a directory, but the output is one file`;
+    throw refusal({
+      check: 'folder-as-file',
+      message,
+      hint: "add the file's name after the slash",
+    });
+  }
   const others = [...pairs.map(({ source }) => source), ...(cache ? [cache] : [])];
   const taken = new Set(await Promise.all(others.map(identityOf)));
   const files: TemplateFile[] = [];
   for (const pair of pairs) {
-    const path = pair.target?.replace(/(?<=[^/])\/+$/, '');
-    if (path !== pair.target) {
-      const message = `${pair.target} looks like a directory, but is written as the file ${path}`;
-      warn({ check: 'folder-as-file', message, hint: 'name the file, without a trailing slash' });
-    }
-    const target = path && absolutePath(path);
+    const target = pair.target && absolutePath(pair.target);
     const identity = target && (await identityOf(target));
     if (identity && taken.has(identity)) {
       throw new MokvError('USAGE', `${pair.target} is specified more than once`, {

@@ -44,7 +44,7 @@ export class LostKeys {
     // Keys from the cache file have no sections.
     const last = before.sections.find((one) => one.prefix === prefix)?.entries ?? used;
     // This applies even with `allowEmpty`, because the prefix is not known to be empty.
-    if (access === 'none') return { entries: last, reason: 'is no longer readable' };
+    if (access === 'none') return { entries: last, reason: 'is no longer fully readable' };
     if (options.allowEmpty) return undefined;
     const present = new Set(section.entries.map(({ key }) => key));
     const call = { timeoutMs: options.timeoutMs, signal };
@@ -72,7 +72,10 @@ export class LostKeys {
     }
     this.#reasons.set(prefix, loss.reason);
     const message = `the prefix ${quoted(prefix)} ${loss.reason}; keeping the last values`;
-    const hint = `to drop them, restart mokv run ${access === 'none' ? 'without this prefix' : 'with --allow-empty'}`;
+    const hint =
+      access === 'none'
+        ? 'restore the permission, or restart mokv run without this prefix or with --allow-partial'
+        : 'to drop them, restart mokv run with --allow-empty';
     warn({ check: 'empty-prefix', message, hint });
   }
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { followRange } from '../../client/keys/follow-range.ts';
-import { describeRestriction } from '../../client/keys/key-range.ts';
+import { describeRestriction, rejectIfRestricted } from '../../client/keys/key-range.ts';
 import { peek } from '../../client/keys/read-keys.ts';
 import type { WatchMessage } from '../../client/kv-api.ts';
 import { onAbort } from '../../shared/async/abort.ts';
@@ -125,13 +125,18 @@ export class WatchedKeys {
   async #readSection(prefix: string, revision: number, signal: AbortSignal): Promise<Section> {
     const { client, options, reporter } = this.#context;
     let access: Section['access'] = 'all';
+    const consequence = 'some may be missing';
     const onRestricted = (): void => {
       access = 'some';
       if (this.#restricted.has(prefix)) return;
       this.#restricted.add(prefix);
-      reporter.note(describeRestriction({ prefix }, 'some may be missing'));
+      reporter.note(describeRestriction({ prefix }, consequence));
     };
-    const read = { revision, signal, patienceMs: options.timeoutMs, onRestricted };
+    const hint = 'use prefixes that you can read in full, or add --allow-partial';
+    const listener = options.allowPartial
+      ? { onRestricted }
+      : rejectIfRestricted({ prefix }, consequence, hint);
+    const read = { revision, signal, patienceMs: options.timeoutMs, ...listener };
     const entries: Entry[] = [];
     const hash = createHash('sha256');
     // Skip the read for revision 0, at which the store was empty. The server would interpret 0 as the current revision.

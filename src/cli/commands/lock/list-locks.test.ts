@@ -47,7 +47,7 @@ it('explains an empty list only at a terminal', async () => {
   );
 });
 
-it.each(['locks', 'lock', 'lock list', 'lock ls', 'lock -l', 'lock --list a b', 'lock a make -j'])(
+it.each(['locks', 'lock', 'lock list', 'lock ls', 'lock -l', 'lock --list a b', 'lock -j a make'])(
   '%s leads to --list',
   async (line) => {
     const { exit, stderr } = await node.run(line);

@@ -26,21 +26,16 @@ it.each([
   expect(cluster.store.items.size).toBe(0);
 });
 
-it("still treats a single word after -- as the candidate's value", async () => {
+it('treats a single word after -- as the value only if it cannot be a program', async () => {
+  expect(await cluster.run('elect e -- false')).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('[program-argument]'),
+  });
   const ending = new AbortController();
-  const running = cluster.run('elect e -- false', { signal: ending.signal });
+  const running = cluster.run('elect e -- -1a', { signal: ending.signal });
   await expect.poll(() => cluster.calls).toContain('watch');
   ending.abort('SIGTERM');
-  expect(await running).toMatchObject({
-    exit: 143,
-    stdout: expect.stringContaining('\tfalse\n'),
-    stderr: expect.stringContaining('not as a program'),
-  });
-});
-
-it('points out a flag that was probably meant for the program', async () => {
-  expect((await cluster.run('lock a true --wait 1s')).stderr).toContain('not passed to "true"');
-  expect((await cluster.run('lock a --wait 1s true')).stderr).toBe('');
+  expect(await running).toMatchObject({ exit: 143, stdout: expect.stringContaining('\t-1a\n') });
 });
 
 it('does not report a holder if --wait expires because the cluster is unreachable', async () => {
@@ -71,11 +66,6 @@ it('says that --timeout does not limit the wait', async () => {
   holding.abort('SIGTERM');
   await holder;
   expect(await waiter).toMatchObject({ exit: 0, stderr: expect.stringContaining('use --wait') });
-});
-
-it('does not let the -q of a program silence the warning about it', async () => {
-  expect((await cluster.run('lock a true -q')).stderr).toContain('not passed to "true"');
-  expect((await cluster.run('lock -q a true -v')).stderr).not.toContain('not passed');
 });
 
 describe('if another process holds the lock', () => {

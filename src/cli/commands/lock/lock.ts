@@ -13,7 +13,7 @@ import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag, parseDurationOrZero } from '../../framework/arguments/flags.ts';
 import {
   keepChildrenFlag,
-  warnAboutConsumedFlags,
+  rejectConsumedFlags,
 } from '../../framework/arguments/program-arguments.ts';
 import { hasFlag } from '../../framework/arguments/split-words.ts';
 import { defineCommand, type Run, withOptions } from '../../framework/command-context.ts';
@@ -84,7 +84,7 @@ async function lock(
   checkKey(name);
   if (words.length === 0) throw reject('no program specified');
   if (run.clients) throw reject('running a program under a lock is not available in the REPL');
-  // Otherwise, mokv would consume the -j of `make -j`.
+  rejectConsumedFlags(run, words);
   if (run.parsed && hasFlag(run.parsed, '--output', '--write-out', '--json', '--color'))
     throw reject('-o, -j and --color require --list');
   // MOKV_OUTPUT must not silence the notes.
@@ -93,7 +93,6 @@ async function lock(
 
 /** Runs the program while holding the lock, and exits with its exit code. */
 async function runUnderLock(run: Run<typeof flags>, name: string, words: string[]): Promise<void> {
-  warnAboutConsumedFlags(run, words);
   const exit = await withClient(run, async (client, call) => {
     await using held = await acquire(run, client, call, name);
     const variables = {

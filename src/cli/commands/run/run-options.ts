@@ -28,12 +28,13 @@ export const runFlags = Object.entries({
       repeatable,
     ),
     flag('--allow-empty', 'accept an empty prefix, and drop its last values if it becomes empty'),
+    flag('--allow-partial', 'accept a prefix of which you can read only some keys'),
     flag(
       '--cache <file>',
       'cache keys in this file as a startup fallback if the cluster is unreachable',
     ),
     flag('--dir <dir>', 'write one file per key instead of setting variables'),
-    flag('--share-dir', 'use --dir even if another mokv run is using it'),
+    flag('--share-dir', 'use --dir even if a mokv run with other prefixes is using it'),
     flag(
       '--template <in:out>',
       'render a Liquid template instead of setting variables; repeatable',
@@ -134,6 +135,7 @@ export function toSupervisorOptions(options: Run<RunOptions>['options']) {
   return {
     prefixes: prefix,
     allowEmpty,
+    allowPartial: options.allowPartial,
     once,
     variables: setsVariables(options) ? { keepNames, allowed, skipped } : undefined,
     withholdCredentials,

@@ -5,7 +5,7 @@ import { readTemplates } from '../../../supervisor/delivery/read-templates.ts';
 import { supervise } from '../../../supervisor/supervise.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument } from '../../framework/arguments/flags.ts';
-import { warnAboutConsumedFlags } from '../../framework/arguments/program-arguments.ts';
+import { rejectConsumedFlags } from '../../framework/arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../../framework/exit-codes.ts';
 import { noteWriter, write } from '../../framework/output/output.ts';
@@ -47,8 +47,8 @@ Anyone with write access to the prefix controls the program.`,
 
 async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void> {
   const { options: flags, signal, stdout, stderr } = run;
+  rejectConsumedFlags(run, words);
   checkOptions(flags, words);
-  warnAboutConsumedFlags(run, words);
   const note = noteWriter(run);
   let isStarted = false;
   // Refusing an update would also hold back every later one, such as a new password.

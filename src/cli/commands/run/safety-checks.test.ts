@@ -73,16 +73,24 @@ describe('a directory', () => {
     await holds('d/a', '1');
   });
 
-  it('is not taken over silently while it is in use', async () => {
+  it('is not taken over for other prefixes while it is in use', async () => {
     cluster.setKeys({ 'c/a': '2' });
     await holds('d/a', '2');
-    await expectRefusal(`${second} --strict`, 2, '[dir-in-use]');
-    expect(read('d/a')).toBe('2');
-    await expectRefusal(second, 0, `(pid ${process.pid})`);
+    for (const line of [second, `--prefix c/ ${second} -- true`])
+      await expectRefusal(line, 2, '[dir-in-use]');
+    expect([read('d/a'), claims().length]).toEqual(['2', 1]);
+    expect(await run(`${second} --share-dir`)).toMatchObject({ exit: 0, stderr: '' });
     expect(read('d/a')).toBe('other');
-    expect(await run(`${second} --strict --share-dir`)).toMatchObject({ exit: 0, stderr: '' });
     await stop();
     expect(claims()).toEqual([]);
+  });
+
+  it('is shared with the next instance of the same service, even if this one is 0.6.0', async () => {
+    const next = '--strict --prefix c/ --dir ~/d -- true';
+    expect(await run(next)).toMatchObject({ exit: 0, stderr: '' });
+    const [claim = ''] = claims();
+    renameSync(at(`d/${claim}`), at(`d/${claim.replace(/\+.*/, '')}`));
+    expect(await run(next)).toMatchObject({ exit: 0, stderr: '' });
   });
 
   it('is free if its owner has exited, even if the PID was reused', async () => {
@@ -94,14 +102,30 @@ describe('a directory', () => {
   });
 });
 
-it('writes an output with a trailing slash as a file', async () => {
-  await expectRefusal('--prefix c/ --once --template ~/in:~/out/', 0, '[folder-as-file]');
-  expect(read('out')).toBe('1');
+it.each(['~/out/', '~/out --cache ~/copy/'])('refuses a directory as the file %s', async (out) => {
+  await expectRefusal(`--prefix c/ --once --template ~/in:${out}`, 2, '[folder-as-file]');
+  expect(readdirSync(at('.'))).toEqual(['in']);
+});
+
+describe.each(['lock a', 'run --prefix c/'])('a flag after the program of %s', (command) => {
+  it.each(['true -v', 'true -v true', 'true --grace 1s', 'true -- -f', 'true -v -- x'])(
+    'is refused before any request: %s',
+    async (program) => {
+      const { exit, stderr } = await cluster.run(`${command} ${program}`);
+      expect([exit, stderr]).toEqual([2, expect.stringContaining('[program-argument]')]);
+      expect(cluster.calls).toEqual([]);
+    },
+  );
+
+  it.each(['--grace 1s test -1 = -1', '-- test -v != --', '-- test -- = --'])(
+    'is passed to it: %s',
+    async (program) => {
+      expect(await cluster.run(`${command} ${program}`)).toMatchObject({ exit: 0, stderr: '' });
+    },
+  );
 });
 
 it.each([
-  ['program-argument', 'lock a true --wait 1s'],
-  ['program-argument', 'elect e -- true'],
   ['unused-flag', 'elect e --count 1'],
   ['literal-wildcard', 'watch a*'],
 ])('refuses %s in strict mode: %s', async (check, line) => {

@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
+import { refusal } from '../../../shared/safety-checks.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { type LocalRun, withOptions } from '../command-context.ts';
-import { isLiteral, warnOrRefuse } from '../safety.ts';
+import type { LocalRun } from '../command-context.ts';
 import { flag } from './flags.ts';
 
 export function keepChildrenFlag() {
@@ -8,22 +9,15 @@ export function keepChildrenFlag() {
 }
 
 /**
- * Warns if mokv consumed a flag meant for the child process. The `--` before the child's command line is optional, but
- * without it mokv parses the -v in `grep -v` as its own flag.
+ * The `--` before a program is optional, but without it mokv consumes the -v of `grep -v` and the `--` of `rm -- -f`.
+ * Nothing was consumed if the program's words are the end of the command line.
  */
-export function warnAboutConsumedFlags(run: LocalRun, words: readonly string[]): void {
+export function rejectConsumedFlags({ argv }: LocalRun, words: readonly string[]): void {
   const [program] = words;
-  if (program === undefined || isLiteral(run)) return;
-  const start = run.argv.lastIndexOf(program);
-  const consumed = run.argv.slice(start).find((word) => /^-./.test(word));
-  if (consumed === undefined) return;
-  const message = `${quoted(consumed)} was parsed as a mokv flag and is not passed to ${quoted(program)}`;
-  const hint = "put mokv's flags first, then -- and the program";
-  // The -q of `grep -q` must not silence the warning about itself.
-  const quiet = run.argv.slice(0, start).some((word) => word === '-q' || word === '--quiet');
-  warnOrRefuse(withOptions(run, { ...run.options, quiet }), {
+  if (program === undefined || isDeepStrictEqual(argv.slice(-words.length), words)) return;
+  throw refusal({
     check: 'program-argument',
-    message,
-    hint,
+    message: `a flag or -- after ${quoted(program)} could be meant for mokv or for the program`,
+    hint: "put mokv's flags first, then -- and the program",
   });
 }
