@@ -72,14 +72,17 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`revert --from-backup` only deletes keys, because the backup has none of the selected ones',
     '`--allow-empty`',
   ],
-  'ambiguous-format': ['The first line of a file could be YAML or `.env`', '`--format`'],
+  'ambiguous-format': [
+    'The name of the input gives no format, and it reads differently as `.env` and as `.properties`, TOML or YAML',
+    '`--format`',
+  ],
   'ambiguous-value': [
     'A value has [two readings](files.md#ambiguous-values): quotes or `#` in `.properties`, `$$` in `.env`, or Base64 in an export',
     '`--format`, or `--no-interpolate`',
   ],
   'unused-anchor': [
     'YAML drops the first word of a value such as `&Co Ltd`',
-    'Quote the value, or remove the anchor',
+    'Quote the value, remove the anchor, or pass `--format yaml`',
   ],
 
   // Programs

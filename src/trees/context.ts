@@ -1,13 +1,12 @@
-import { describeRestriction } from '../client/keys/key-range.ts';
-import type { CallOptions, Item, KeyRange, RestrictionListener } from '../client/kv-api.ts';
+import type { CallOptions, Item, KeyRange } from '../client/kv-api.ts';
 import type { KvClient } from '../client/kv-client.ts';
 import { formatKeyCount } from '../shared/keys/key-samples.ts';
 
 export interface Reporter {
   /** Reports a detail that the user may choose to hide. */
   note(message: string): Promise<void>;
-  /** Reports that a result may be incomplete or wrong, which must never be hidden. */
-  warn(message: string): void;
+  /** Reports a range that the user can only partly read. Throws PERMISSION_DENIED unless the user accepts that. */
+  restricted(range: KeyRange, consequence: string): void;
   /** Called before `total` keys are written. */
   progress(total: number): { add(keys: number): void; end(): void };
 }
@@ -27,12 +26,4 @@ export async function noteKeys(
 ): Promise<void> {
   const keys = items.map(({ key }) => key);
   if (keys.length > 0) await reporter.note(`${formatKeyCount(keys)} ${what}`);
-}
-
-export function reportIfRestricted(
-  { reporter }: TreeContext,
-  range: KeyRange,
-  consequence: string,
-): RestrictionListener {
-  return { onRestricted: () => reporter.warn(describeRestriction(range, consequence)) };
 }

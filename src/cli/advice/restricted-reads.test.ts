@@ -5,8 +5,6 @@ const node = nodeForEachTest({ sharesClient: true });
 const warning = 'permission to read only some of the keys';
 
 it.each([
-  ['diff - --prefix app/ --prune', 0],
-  ['apply - --prefix app/ --prune -y -q', 0],
   ['export app/', 0],
   ['export app/ -o yaml -q', 0],
   ['count app/', 0],
@@ -15,14 +13,10 @@ it.each([
   ['history --prefix app/', 0],
   ['delete --match app/*/x -y', 0],
   ['ttl --prefix app/ --set 1h -y', 0],
-  ['diff -r app/ qa/', 4],
-  ['copy -r app/ qa/', 0],
-  ['copy -r app/ qa/ --prune -y', 5],
-  ['rename -r app/ qa/ -y', 5],
   ['revert --prefix app/ -y', 5],
 ])('%s reports partial permissions, even if no key is hidden', async (line, exit) => {
   await node.kv.set('app/web/port', '80');
-  const options = { stdin: 'web/port: 80', isTerminal: /^(list|history)/.test(line) };
+  const options = { isTerminal: /^(list|history)/.test(line) };
   const partial = await node.runReading(['app/web/', 'qa/'], line, options);
   expect(partial).toMatchObject({ exit, stderr: expect.stringContaining(warning) });
   expect((await node.runReading(['app/', 'qa/'], line, options)).stderr).not.toContain(warning);

@@ -84,25 +84,17 @@ it('does not empty a key whose value YAML reads as syntax', async () => {
   );
 });
 
-it('reports the parts of an export that it ignores', async () => {
+it('uses only the last record of a repeated key', async () => {
   const path = join(directory, 'keys.ndjson');
-  await writeFile(path, '{"key":"a","value":"1","ttl_ms":5}\n{"key":"a","value":"2"}\n');
+  await writeFile(path, '{"key":"a","value":"1","ttl_ms":50000}\n{"key":"a","value":"2"}\n');
   expect((await cluster.run(['apply', path, '-j'])).stderr).toBe(
-    'mokv: 1 key ("a") TTL ignored; use import to preserve TTLs\n' +
-      'mokv: 1 key ("a") defined more than once; using the last value\n',
+    'mokv: 1 key ("a") defined more than once; using the last value\n',
   );
+  expect((await cluster.run('get a -j')).stdout).not.toContain('ttl_ms');
 });
 
 it('warns about empty input, e.g. from a failed program', async () => {
   expect((await cluster.run('diff -')).stderr).toBe('mokv: no keys found in stdin\n');
-});
-
-it('clears a value that the file leaves blank, with a warning', async () => {
-  cluster.setKeys({ proxy: 'old' });
-  expect((await cluster.run('apply -', { stdin: 'proxy:\n' })).stderr).toContain(
-    'this clears 1 key ("proxy")',
-  );
-  expect(cluster.store.items.get('proxy')?.value).toBe('');
 });
 
 it('neither clears nor prunes keys that are null in the file', async () => {
@@ -115,40 +107,50 @@ it('neither clears nor prunes keys that are null in the file', async () => {
   });
 });
 
-it.each([
-  ['partial-export', '{"kvs":[{"create_revision":1,"key":"YQ==","value":"Yg=="}],"more":true}'],
-  ['empty-input', ''],
-])('prunes despite %s, but warns, and refuses in strict mode', async (check, stdin) => {
-  cluster.setKeys({ 'p/z': '1' });
-  const [line, stderr] = ['apply - --prefix p/ --prune -yq', expect.stringContaining(`[${check}]`)];
-  expect(await cluster.run(`${line} --strict`, { stdin })).toMatchObject({ exit: 2, stderr });
-  expect([...cluster.store.items.keys()]).toEqual(['p/z']);
-  expect(await cluster.run(line, { stdin })).toMatchObject({ exit: 0, stderr });
-  expect(cluster.store.items.has('p/z')).toBe(false);
-});
-
-it.each(['', 'z:'])('accepts %j with --allow-empty', async (stdin) => {
-  cluster.setKeys({ 'p/z': '1' });
-  const line = 'apply - --prefix p/ --prune -yq --strict --allow-empty';
-  expect(await cluster.run(line, { stdin })).toMatchObject({ exit: 0, stderr: '' });
-});
+it.each(['apply -yq --allow-empty', 'diff'])(
+  '%s never prunes with a partial export',
+  async (line) => {
+    cluster.setKeys({ 'p/z': '1' });
+    const stdin = '{"kvs":[{"create_revision":1,"key":"YQ==","value":"Yg=="}],"more":true}';
+    expect(await cluster.run(`${line} - --prefix p/ --prune`, { stdin })).toMatchObject({
+      exit: 2,
+      stderr: expect.stringContaining('[partial-export]'),
+    });
+  },
+);
 
 it.each([
-  ['', 0, '', /\[empty-input\][^?]*$/],
-  [' --prune', 9, '1', /\[empty-input\][^?]*\? \[y\/N\] [^?]*$/],
-])('warns at a terminal, and adds no question to apply%s', async (flag, code, value, shown) => {
-  cluster.setKeys({ 'p/z': '1', 'p/l/0': '1', 'p/l/1': '1' });
-  await writeFile(join(directory, 'a'), 'z:\nl: [1]');
-  const line = `apply ${directory}/a --prefix p/${flag}`;
-  const { exit, stderr } = await cluster.run(line, { typed: 'n\n', isStderrTty: true });
-  expect([exit, cluster.store.items.get('p/z')?.value]).toEqual([code, value]);
-  expect(stderr).toMatch(shown);
+  ['', '- --prune', undefined],
+  ['z:', '-', ''],
+  ['z=', '-', ''],
+  ['', 'DIRECTORY', ''],
+])('erases a value with %j from %s only with --allow-empty', async (stdin, source, value) => {
+  cluster.setKeys({ 'p/z': '1' });
+  await writeFile(join(directory, 'z'), '');
+  const run = (line: string) =>
+    cluster.run(`${line} ${source.replace('DIRECTORY', directory)} --prefix p/`, { stdin });
+  const stderr = expect.stringMatching(/1 key \("p\/z"\).*\[empty-input\]\n.*--allow-empty/);
+  expect(await run('diff')).toMatchObject({
+    exit: 4,
+    stdout: expect.stringContaining('p/z'),
+    stderr,
+  });
+  expect(await run('apply --dry-run')).toMatchObject({ exit: 2, stderr });
+  expect(await run('apply -yq')).toMatchObject({ exit: 2, stderr });
+  expect(cluster.store.items.get('p/z')?.value).toBe('1');
+  expect((await run('apply -y --allow-empty')).exit).toBe(0);
+  expect(cluster.store.items.get('p/z')?.value).toBe(value);
+});
+
+it.each(['', 'new:'])('needs no flag for %j if no data is lost', async (stdin) => {
+  cluster.setKeys({ 'p/folder/': '' });
+  expect((await cluster.run('apply - --prefix p/ --prune -y', { stdin })).exit).toBe(0);
 });
 
 it('warns when an update removes a TTL', async () => {
   await cluster.run('set a 1 --ttl 1h');
   expect((await cluster.run('apply -', { stdin: 'a: 2' })).stderr).toContain(
-    '("a") will no longer expire',
+    '("a") will lose the current TTL',
   );
 });
 

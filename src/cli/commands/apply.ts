@@ -2,14 +2,18 @@ import { formatKeySamples } from '../../shared/keys/key-samples.ts';
 import { count } from '../../shared/text/quantity.ts';
 import type { Plan } from '../../trees/plan/plan.ts';
 import { requireConfirmable } from '../framework/arguments/confirm.ts';
-import { argument } from '../framework/arguments/flags.ts';
+import { argument, flag } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printWarning } from '../framework/output/output.ts';
 import { applyFlags, applyPlan } from './shared/trees/apply-plan.ts';
 import { outcomeSchema } from './shared/trees/plan-output.ts';
 import { checkPrune, planFlags, planHelp, planPath } from './shared/trees/plan-path.ts';
 
-const flags = [...planFlags('delete keys under --prefix that are not in the file'), ...applyFlags];
+const flags = [
+  ...planFlags('delete keys under --prefix that are not in the file'),
+  flag('--no-ttl', 'make the keys of an export permanent'),
+  ...applyFlags,
+];
 
 export const command = defineCommand({
   sentence: 'Update keys to match a file, failing if they are modified concurrently.',

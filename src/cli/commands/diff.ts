@@ -1,9 +1,10 @@
 import { MokvError } from '../../shared/errors.ts';
 import { valueFields } from '../../shared/keys/key-json.ts';
-import { describeRisk, isHarmful } from '../../shared/safety-checks.ts';
+import { describeRisk } from '../../shared/safety-checks.ts';
 import type { PlannedChange } from '../../trees/plan/plan.ts';
 import { compareTrees, readSource } from '../../trees/plan/plan-copy.ts';
 import type { FilePlan } from '../../trees/plan/plan-file.ts';
+import { changesValue } from '../../trees/plan/plan-writes.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { isStrict } from '../framework/environment.ts';
@@ -67,11 +68,10 @@ async function diff(
   await printPlan(run, plan, true);
   const record = { changes: plan.changes.map(toRecord), ...countChanges(plan) };
   await printResult(run, { text: formatSummary(plan, 'planned'), record });
-  for (const risk of plan.risks ?? []) {
-    // Only applying the plan would give a wrong result, so diff still exits with 4.
-    if (!isHarmful(risk) || isStrict(run.environment)) warnOrRefuse(run, risk);
-    else noteWriter(run)(describeRisk(risk), risk.hint);
-  }
+  const { risks = [] } = plan;
+  if (isStrict(run.environment)) warnOrRefuse(run, ...risks);
+  // Only applying the plan would give a wrong result, so these don't change the exit code.
+  for (const risk of risks) noteWriter(run)(`apply would refuse: ${describeRisk(risk)}`, risk.hint);
   if (plan.changes.length > 0) throw new ReportedExit(4);
 }
 
@@ -83,7 +83,9 @@ async function buildDiffPlan(
   const { recursive, prefix, fromContext, toContext } = run.options;
   if (!recursive) {
     rejectTreeFlags(run.options, { 'a second argument': second });
-    return planPath(run, first);
+    const plan = await planPath(run, first);
+    const changes = plan.changes.filter(changesValue);
+    return { ...plan, changes, unchanged: plan.unchanged + plan.changes.length - changes.length };
   }
   if (second === undefined || prefix !== undefined) {
     const message = '-r requires two prefix arguments and cannot be used with --prefix';

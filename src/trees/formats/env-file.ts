@@ -75,7 +75,7 @@ export function readEnv(text: string, options: FileOptions, content: FileContent
   const message = unescaped.note(unescapedNote);
   if (message === undefined) return;
   const hint =
-    'use --format env for this reading, or --no-interpolate to keep $$; for a $ before a variable, write \\$$NAME';
+    'add --format env to read $$ as $, or --no-interpolate to keep $$; for a $ before a variable, write \\$$NAME';
   content.risks.push({ check: 'ambiguous-value', message, hint });
 }
 

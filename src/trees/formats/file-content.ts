@@ -21,9 +21,11 @@ const losses = {
  */
 export class FileContent {
   readonly values = new Map<string, Uint8Array>();
+  /** For each key of an export, when it expires by `steadyTimeMs`, or undefined if it is permanent. */
+  readonly expiries = new Map<string, number | undefined>();
   /**
-   * Keys with nothing after their `:` or `=`. This may be a mistake, e.g. if the file was rendered from a template with
-   * an unset variable.
+   * Keys with nothing after their `:` or `=`, or whose file in a directory is empty. This may be a mistake, e.g. if the
+   * file was rendered from a template with an unset variable.
    */
   readonly blank = new Set<string>();
   /** Keys that are empty because their unquoted value starts with |, > or #, which YAML parses as syntax. */

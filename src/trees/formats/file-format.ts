@@ -1,6 +1,5 @@
 import { basename } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
 import { count } from '../../shared/text/quantity.ts';
 
 export const exportFormats = ['mokv', 'consul', 'etcd'] as const;
@@ -20,6 +19,8 @@ export interface FileOptions {
   readonly var?: readonly string[] | undefined;
   /** False keeps `$NAME` in a .env file as written. */
   readonly interpolate?: boolean | undefined;
+  /** False makes the keys of an export permanent. */
+  readonly ttl?: boolean | undefined;
 }
 
 /** The flags of `export -o yaml` and `export -o env`. */
@@ -61,25 +62,26 @@ export function isConfigFileName(path: string): boolean {
 
 export const envAssignment = /^[ \t]*(?:export[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*=/;
 
-/** Detects the format from the first line, and adds a risk if that line is ambiguous. */
-export function detectFormat(path: string, text: string, risks: Risk[]): 'export' | 'env' | 'yaml' {
+/** Returns the format that the first line suggests, followed by any others that the text may be written in. */
+export function detectFormats(
+  path: string,
+  text: string,
+): ['export' | 'env' | 'yaml', ...FileFormat[]] {
   // Check for exports first. An export of one key is also valid JSON, and reading it as a config file would create keys
   // named `key`, `value` and `rev`.
-  if (exportStartPattern.test(text) || isEtcdResponse(text)) return 'export';
-  if (/\.(ya?ml|json|ini|toml|properties)$/i.test(path)) return 'yaml';
+  if (exportStartPattern.test(text) || isEtcdResponse(text)) return ['export'];
+  if (/\.(ya?ml|json|ini|toml|properties)$/i.test(path)) return ['yaml'];
   const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];
-  if (/\.env(\.|$)/i.test(basename(path))) return /^[^:{"']*=/.test(first) ? 'env' : 'yaml';
+  if (/\.env(\.|$)/i.test(basename(path))) return [/^[^:{"']*=/.test(first) ? 'env' : 'yaml'];
   const [head] = envAssignment.exec(first) ?? [];
-  if (head === undefined) return 'yaml';
-  const format = /^\s*[^\s"']+\s*:(\s|$)/.test(first) ? 'yaml' : 'env';
-  if (/\.|\s=/.test(head) || /^[^"'#]*:(\s|$)/.test(first)) {
-    risks.push({
-      check: 'ambiguous-format',
-      message: `the format is ambiguous; assuming --format ${format}`,
-      hint: 'select the format with --format env, yaml, toml or properties',
-    });
-  }
-  return format;
+  if (head === undefined) return ['yaml'];
+  if (/^\s*[^\s"']+\s*:(\s|$)/.test(first)) return ['yaml', 'env'];
+  const others: FileFormat[] = /\s=/.test(head) ? ['toml'] : [];
+  // Names with a dot are typical of Java properties. A quoted value can span lines, which then only look like names.
+  const unquoted = text.replaceAll(/='[^']*'|="[^"\\]*(?:\\.[^"\\]*)*"/gs, '=');
+  if (others.length > 0 || /^[ \t]*[\w-]+\.[\w.-]*[ \t]*=/m.test(unquoted)) others.push('properties');
+  if (/^[^"'#]*:(\s|$)/.test(first)) others.push('yaml');
+  return ['env', ...others];
 }
 
 /** Matches the start of an export: an array of keys, an etcd response, or a mokv, Consul or etcd key record. */

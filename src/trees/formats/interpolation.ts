@@ -9,7 +9,7 @@ const limits = {
   depthMax: 100,
 } as const;
 
-export const unescapedNote = 'with $$ read as $';
+export const unescapedNote = 'with $$, which could mean $ or $$';
 
 const escapes: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '\n': '' };
 

@@ -33,12 +33,12 @@ it.each([
   expect(parseYaml(text, 'it')).toEqual({ value, risks: [] });
 });
 
-it('warns about an anchor that may be the first word of a string', () => {
+it('reports an anchor that may be the first word of a string', () => {
   expect(parseYaml('a: 1\nb: &Co Ltd', 'it')).toEqual({
     value: { a: '1', b: 'Ltd' },
     risks: [
       expect.objectContaining({
-        message: 'line 2: the word starting with & is parsed as an anchor',
+        message: 'line 2: the word starting with & would be dropped as an unused anchor',
       }),
     ],
   });

@@ -144,8 +144,8 @@ class NodeReader {
     if (first === undefined) return [];
     const { line } = this.#placeOf(first.node.range[0]);
     const others = this.#unused.size > 1 ? ` and ${this.#unused.size - 1} more` : '';
-    const message = `line ${line}${others}: the word starting with & is parsed as an anchor`;
-    const hint = 'quote the value to keep the word as text, or remove the unused anchor';
+    const message = `line ${line}${others}: the word starting with & would be dropped as an unused anchor`;
+    const hint = 'quote the value to keep the word as text, or remove the anchor';
     return [{ check: 'unused-anchor', message, hint }];
   }
 

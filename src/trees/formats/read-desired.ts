@@ -1,25 +1,26 @@
 import { opendir, realpath, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
-import { hasCode, wrapError } from '../../shared/failures.ts';
+import { hasCode, orFailure, wrapError } from '../../shared/failures.ts';
 import { rethrowFileError, toFileError } from '../../shared/files/file-error.ts';
 import { documentCharsMax, type Input, readChunks, readText } from '../../shared/files/input.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
 import { checkText, checkValueSize } from '../../shared/keys/check-key.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { parseEmptyKeys } from './empty-keys.ts';
 import { readEnv } from './env-file.ts';
 import { FileContent } from './file-content.ts';
 import {
   detectFileFormat,
-  detectFormat,
+  detectFormats,
   documentFormats,
   exportFormats,
   type FileFormat,
   type FileOptions,
 } from './file-format.ts';
 import { type JsonRecord, readJsonRecords, splitJsonRecords } from './json-records.ts';
-import { readNamedOrYaml } from './misnamed-yaml.ts';
+import { compareReadings, readNamedOrYaml } from './other-readings.ts';
 
 /** Reads keys and values from a directory, a file or a stream. `onSkipped` reports each special file in a directory. */
 export async function readDesired(
@@ -72,7 +73,9 @@ async function parseText(
   options: FileOptions,
   content: FileContent,
 ): Promise<void> {
-  const format = options.format ?? detectFormat(fileName, text, content.risks);
+  const [format, ...alternatives] = options.format
+    ? [options.format]
+    : detectFormats(fileName, text);
   checkOptions(format, options);
   if (isExport(format)) return readExport(splitJsonRecords(text), options, content);
   const read =
@@ -87,6 +90,11 @@ async function parseText(
     throw wrapError(error, {
       hint: `if the input is not ${format}, use --format ${others.join('|')}`,
     });
+  }
+  for (const other of alternatives) {
+    const input = { name: fileName, chunks: [text] };
+    const reading = await orFailure(readFile(input, other, { ...options, format: other }));
+    content.risks.push(...compareReadings('ambiguous-format', [format, content], [other, reading]));
   }
 }
 
@@ -116,15 +124,15 @@ async function isDirectory(path: string): Promise<boolean> {
 
 async function readExport(
   records: AsyncIterable<JsonRecord> | Iterable<JsonRecord>,
-  { format }: FileOptions,
+  { format, ttl = true }: FileOptions,
   content: FileContent,
 ): Promise<void> {
   const { ExportReader } = await import('./read-export.ts');
   const reader = new ExportReader(exportFormats.find((one) => one === format));
   const items = reader.items(records, (risk) => void content.risks.push(risk));
   for await (const { key, value, ttlMs } of items) {
-    if (ttlMs !== undefined) content.noteKey(key, 'TTL ignored; use import to preserve TTLs');
     content.set(key, value);
+    content.expiries.set(content.prefix + key, ttl && ttlMs ? steadyTimeMs() + ttlMs : undefined);
   }
   reader.rejectBinaryKeys();
   content.notes.push(...reader.notes());
@@ -153,7 +161,11 @@ async function readDirectory(
       path = join(directory, name);
       checkValueSize(name, (await stat(path)).size);
     }
-    for (const name of names) content.set(name, (await readSmallFile(join(directory, name))).bytes);
+    for (const name of names) {
+      const { bytes } = await readSmallFile(join(directory, name));
+      if (bytes.length === 0) content.setBlank(name);
+      else content.set(name, bytes);
+    }
   } catch (error) {
     throw toFileError(error, 'read', path);
   }

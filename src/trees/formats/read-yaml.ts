@@ -7,7 +7,8 @@ import { isYamlMap, parseYamlDocuments, YamlScalar } from './parse-yaml.ts';
 /** Reads YAML or JSON. Maps and lists become folders, with list items named 0, 1, 2 and so on. */
 export function readYaml(text: string, options: FileOptions, content: FileContent): void {
   const { documents, risks } = parseYamlDocuments(text, (all) => selectDocuments(all, options));
-  content.risks.push(...risks);
+  for (const risk of options.format ? [] : risks)
+    content.risks.push({ ...risk, hint: `${risk.hint}; to accept it, add --format yaml` });
   const maps = documents.filter((document) => document !== null && !isBlank(document));
   if (!maps.every(isYamlMap))
     throw new MokvError('USAGE', 'the document is not a map of keys and values');

@@ -41,9 +41,9 @@ export function checkLists(
     [
       'inherited-fields',
       [...inherited.unclear].filter(isField),
-      'a changed list item may be another item, but keeps',
+      'a changed list item would keep stored fields that the input omits',
     ],
-    ['list-leftovers', left, 'this keeps what is left over from an earlier version of a list'],
+    ['list-leftovers', left, 'keys would be left over from an earlier version of a list'],
   ] as const;
   return findings.flatMap(([check, keys, what]) =>
     keys.length === 0 ? [] : { check, message: `${what}: ${formatKeyCount(keys)}`, hint },

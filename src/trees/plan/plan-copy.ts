@@ -1,17 +1,23 @@
 import { rejectIfRestricted, underPrefix } from '../../client/keys/key-range.ts';
-import type { Item } from '../../client/kv-api.ts';
+import type { Item, RestrictionListener } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
-import { noteKeys, reportIfRestricted, type TreeContext } from '../context.ts';
+import { noteKeys, type TreeContext } from '../context.ts';
 import { readAllItems, withoutLeased } from '../read-items.ts';
 import { checkLists } from './list-checks.ts';
 import { enclosingLists, inferLists } from './list-items.ts';
 import { expiredKeyError } from './move-key.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning, type Values } from './plan.ts';
+import { changesValue, hasEffect, planWrites, readTarget } from './plan-writes.ts';
+
+const limits = {
+  /** How much later than its source a copy may expire, because its TTL starts only when the write is applied. */
+  expiryLagMsMax: 60_000,
+} as const;
 
 export interface Tree {
   readonly prefix: string;
@@ -27,30 +33,27 @@ interface Source extends Tree {
   readonly readAtMs: number;
 }
 
-/** With `mustBeWhole`, fails unless the user can read the entire prefix. */
+/** With `prunes`, the user must be able to read the entire prefix, or a hidden key would count as deleted. */
 export async function readSource(
   context: TreeContext,
   tree: Tree,
-  mustBeWhole = false,
+  prunes = false,
 ): Promise<Source> {
-  const all = await readTree(context, tree, mustBeWhole);
+  const { prefix } = tree;
+  const hint =
+    'to copy only the keys that you can read, add --allow-partial and omit --prune and --replace-lists';
+  const restriction = prunes
+    ? rejectIfRestricted(underPrefix(prefix), 'copies of the others could be deleted', hint)
+    : reportMissing(context, tree);
+  const all = await readAllItems(context, prefix, restriction);
   const readAtMs = steadyTimeMs();
   const items = await withoutLeased(context.reporter, [...all.values()]);
   return { ...tree, items, hasLeased: items.length < all.size, readAtMs };
 }
 
-/** Reads all keys in a tree at one revision. */
-function readTree(
-  context: TreeContext,
-  { prefix }: Tree,
-  mustBeWhole = false,
-): Promise<Map<string, Item>> {
-  const range = underPrefix(prefix);
-  const hint = 'to copy only the keys you have permission to read, use copy -r without --prune';
-  const restriction = mustBeWhole
-    ? rejectIfRestricted(range, 'nothing was changed', hint)
-    : reportIfRestricted(context, range, 'the plan may be incomplete');
-  return readAllItems(context, prefix, restriction);
+function reportMissing({ reporter }: TreeContext, { prefix }: Tree): RestrictionListener {
+  const consequence = 'the others would be treated as missing';
+  return { onRestricted: () => reporter.restricted(underPrefix(prefix), consequence) };
 }
 
 function toTargetKey(target: Tree, source: Tree, key: string): string {
@@ -67,7 +70,7 @@ export async function compareTrees(
   source: Source,
   target: Tree,
 ): Promise<Plan> {
-  const present = await readTree(context, target);
+  const present = await readAllItems(context, target.prefix, reportMissing(context, target));
   // Fail if neither prefix has keys. Otherwise two misspelled prefixes would be reported as identical.
   if (source.items.length === 0 && present.size === 0) {
     throw new MokvError('NOT_FOUND', `no keys found under ${source.name} or ${target.name}`);
@@ -87,18 +90,20 @@ export interface CopyOptions {
   readonly prune?: boolean | undefined;
   readonly replaceLists?: boolean | undefined;
   readonly mergeLists?: boolean | undefined;
-  /** Defaults to true for renames only. */
-  readonly keepTtl?: boolean | undefined;
+  /** False makes the copies permanent. */
+  readonly ttl?: boolean | undefined;
 }
 
-/** Reads the keys to copy. If the copy leads to deletions, the user must be able to read all of them. */
+/** Reads the keys to copy or rename. */
 export async function readCopySource(
   context: TreeContext,
   tree: Tree,
   { isRename, prune, replaceLists }: CopyOptions,
 ): Promise<Source> {
-  const source = await readSource(context, tree, isRename || prune || replaceLists);
-  if (source.items.length > 0) return source;
+  const source = await readSource(context, tree, prune || replaceLists);
+  // An expired key exists until the leader deletes it.
+  const items = source.items.filter(({ remainingMs }) => isRename || remainingMs !== 0);
+  if (items.length > 0) return { ...source, items };
   const other = source.hasLeased ? 'other ' : '';
   throw new MokvError('NOT_FOUND', `no ${other}keys found under ${tree.name}`);
 }
@@ -110,28 +115,25 @@ export async function planCopy(
   target: Tree,
   options: CopyOptions,
 ): Promise<Plan> {
-  const { isRename, overwrite, prune, replaceLists, mergeLists, keepTtl = isRename } = options;
+  const { isRename, overwrite, prune, replaceLists, mergeLists, ttl = true } = options;
   const { items, readAtMs } = source;
-  const present = await readTree(context, target);
-  const writes = items.map((item): PlannedChange => {
-    const key = checkKey(toTargetKey(target, source, item.key));
-    const written = {
-      key,
-      after: item.value,
-      localExpiresAtMs: keepTtl ? localExpiryOf(item, readAtMs) : undefined,
-    };
-    const before = present.get(key);
-    return before ? { action: 'update', before, ...written } : { action: 'create', ...written };
-  });
+  const desired = toTargetValues(target, source);
+  const expiries = new Map(
+    items.map((item) => [
+      checkKey(toTargetKey(target, source, item.key)),
+      ttl ? localExpiryOf(item, readAtMs) : undefined,
+    ]),
+  );
+  const lists = inferLists(prune || mergeLists ? [] : desired.keys(), target.prefix);
+  const present = await readTarget(context, target.prefix, desired, prune ? 'prune' : lists);
+  const writes = planWrites(desired, expiries, present);
   checkOverwrites(writes, overwrite);
   // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
   // source key is deleted.
   const changes = isRename ? writes : writes.filter(hasEffect);
   const unchanged = items.length - changes.length;
-  const desired = toTargetValues(target, source);
   const extra = mergeLists ? [] : planPruning(desired, present);
   if (prune || extra.length === 0) return { changes: [...changes, ...extra], unchanged };
-  const lists = inferLists(desired.keys(), target.prefix);
   if (!replaceLists) return { changes, unchanged, risks: checkInherited(lists, desired, present) };
   const listed = extra.filter(({ key }) => enclosingLists(key, lists).length > 0);
   return { changes: [...changes, ...listed], unchanged };
@@ -156,22 +158,17 @@ function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | u
   return remainingMs && readAtMs + remainingMs;
 }
 
-function hasEffect(change: PlannedChange): boolean {
-  if (change.action !== 'update' || replaces(change)) return true;
-  return change.localExpiresAtMs !== undefined;
-}
-
 /**
  * Whether the change overwrites an existing key and therefore requires `overwrite`. A destination key that already
- * matches the source doesn't count, so an interrupted copy or rename can be rerun.
+ * has the source's value doesn't count, so an interrupted copy or rename can be rerun, unless it would expire sooner
+ * or become permanent.
  */
 function replaces(change: PlannedChange): boolean {
   if (change.action !== 'update') return false;
-  const { before, after, localExpiresAtMs } = change;
-  return (
-    Buffer.compare(before.value, after) !== 0 ||
-    (before.expiresAtMs === undefined) !== (localExpiresAtMs === undefined)
-  );
+  if (changesValue(change)) return true;
+  const [{ remainingMs }, atMs] = [change.before, change.localExpiresAtMs];
+  if (remainingMs === undefined || atMs === undefined) return remainingMs !== atMs;
+  return steadyTimeMs() + remainingMs > atMs + limits.expiryLagMsMax;
 }
 
 function checkOverwrites(writes: readonly PlannedChange[], overwrite = false): void {

@@ -17,7 +17,7 @@ it('plans and applies a file with only a client and a reporter', async () => {
   const reports: (string | number)[] = [];
   const reporter: Reporter = {
     note: async (message) => void reports.push(message),
-    warn: (message) => reports.push(message),
+    restricted: (_, consequence) => reports.push(consequence),
     progress: () => ({ add: (keys) => reports.push(keys), end: () => reports.push('end') }),
   };
   const context = { client, call: { signal: new AbortController().signal }, reporter };

@@ -3,15 +3,16 @@ import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { byVariableName, variableName } from '../../shared/keys/variable-names.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
+import { type Risk, refusal } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { noteKeys, type Reporter, reportIfRestricted, type TreeContext } from '../context.ts';
-import { foldersOf } from '../formats/empty-keys.ts';
+import { noteKeys, type Reporter, type TreeContext } from '../context.ts';
+import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
 import type { FileContent } from '../formats/file-content.ts';
-import { isPermanent, readAllItems, readItems } from '../read-items.ts';
+import { isPermanent, readItems } from '../read-items.ts';
 import { checkLists } from './list-checks.ts';
 import { enclosingLists } from './list-items.ts';
 import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
+import { hasEffect, planWrites, readTarget } from './plan-writes.ts';
 import { scanKeys } from './scan-keys.ts';
 import { checkSiblings, type SiblingOptions } from './sibling-trees.ts';
 import { findFormerLists, readExtraListKeys } from './stored-lists.ts';
@@ -42,11 +43,14 @@ export async function planFile(
   const { prune, replaceLists, mergeLists, allowEmpty } = options;
   await resolveVariables(context, file);
   const stored = await readStored(context, file, options);
-  const written = planChanges(file.values, stored);
+  const written =
+    file.expiries.size === 0
+      ? planChanges(file.values, stored)
+      : planWrites(file.values, file.expiries, stored).filter(hasEffect);
   await checkUpdates(reporter, file, written);
   const deletes = prune || replaceLists;
   const deleted = deletes ? await planDeletions(reporter, file, stored) : [];
-  const deletedKeys = deleted.map(({ key }) => key);
+  checkPartialExport(file, deleted);
   const changes = [...written, ...deleted];
   return {
     changes,
@@ -54,8 +58,7 @@ export async function planFile(
     risks: [
       ...checkSiblings(file.prefix, changes, options),
       ...(deletes || mergeLists ? [] : checkLists(file.lists, file.values, stored)),
-      ...(allowEmpty ? [] : checkEmptyInput(file, written, deletedKeys)),
-      ...checkPartialExport(file, deletedKeys),
+      ...(allowEmpty ? [] : checkEmptyInput(file, changes)),
     ],
     roundTripNotes: file.roundTripNotes(written.map(({ key }) => key)),
   };
@@ -67,21 +70,17 @@ async function readStored(
   file: FileContent,
   { prune, replaceLists, mergeLists }: FilePlanOptions,
 ): Promise<Map<string, Item>> {
-  if (prune) {
-    const { prefix } = file;
-    const restriction = reportIfRestricted(context, { prefix }, '--prune may miss some keys');
-    return readAllItems(context, prefix, restriction);
-  }
-  const { values, lists } = file;
+  const { prefix, values, lists } = file;
+  if (prune) return readTarget(context, prefix, values, 'prune');
   const stored = await readItems(context, [...values.keys()]);
   if (mergeLists) return stored;
   // Look for stored lists that the file replaces with a scalar. Without `replaceLists`, check only new scalar keys, so
-  // the warning about leftover list items isn't repeated on every apply.
+  // that leftover list items aren't reported again after --merge-lists.
   const candidates = [...values.keys()].filter(
     (key) => (replaceLists || !stored.has(key)) && enclosingLists(key, lists).length === 0,
   );
   for (const list of await findFormerLists(context, values, candidates)) lists.add(list);
-  return new Map([...stored, ...(await readExtraListKeys(context, lists, values, replaceLists))]);
+  return new Map([...stored, ...(await readExtraListKeys(context, lists, values))]);
 }
 
 /**
@@ -104,27 +103,29 @@ async function planDeletions(
 
 /** A program that fails produces an empty file, and a template with an unset variable a name without a value. */
 function checkEmptyInput(
-  { values, lists, blank }: FileContent,
-  written: readonly PlannedChange[],
-  deleted: readonly string[],
+  { values, lists, skipped, blank }: FileContent,
+  changes: readonly PlannedChange[],
 ): Risk[] {
-  const check = 'empty-input';
-  if (values.size + lists.size === 0 && deleted.length > 0) {
-    const message = `the input has no keys, so --prune deletes ${formatKeyCount(deleted)}`;
-    return [{ check, message, hint: 'to delete them, add --allow-empty' }];
-  }
-  const cleared = written.filter(({ action, key }) => action === 'update' && blank.has(key));
-  if (cleared.length === 0) return [];
-  const message = `this clears ${formatKeyCount(cleared.map(({ key }) => key))} with no value in the file`;
-  return [{ check, message, hint: 'to clear a value, write "" or add --allow-empty' }];
+  const isEmpty = values.size + lists.size + skipped.size === 0;
+  const lost = changes.flatMap((change) => {
+    if (change.action === 'create' || isFolderKey(change.before, '')) return [];
+    return isEmpty || blank.has(change.key) ? change.key : [];
+  });
+  if (lost.length === 0) return [];
+  const message = isEmpty
+    ? `the input has no keys, so --prune would delete ${formatKeyCount(lost)}`
+    : `this would clear ${formatKeyCount(lost)} with no value in the input`;
+  const hint = `if you mean it, add --allow-empty${isEmpty ? '' : ', or write "" in a configuration file'}`;
+  return [{ check: 'empty-input', message, hint }];
 }
 
-function checkPartialExport({ isPartial }: FileContent, deleted: readonly string[]): Risk[] {
-  if (!isPartial || deleted.length === 0) return [];
-  const message = `the export is incomplete, so this deletes ${formatKeyCount(deleted)} that may still exist in etcd`;
+/** Throws, because the deletions are wrong even as a preview. */
+function checkPartialExport({ isPartial }: FileContent, deleted: readonly PlannedChange[]): void {
+  if (!isPartial || deleted.length === 0) return;
+  const message = `the export is incomplete, so this would delete ${formatKeyCount(deleted.map(({ key }) => key))} that may still exist in etcd`;
   const hint =
     'export without --limit; to delete these keys, remove the "more" field from the export';
-  return [{ check: 'partial-export', message, hint }];
+  throw refusal({ check: 'partial-export', message, hint });
 }
 
 /**
@@ -170,7 +171,7 @@ async function checkUpdates(
   { swallowed }: FileContent,
   changes: readonly PlannedChange[],
 ): Promise<void> {
-  const updated = changes.flatMap((change) => (change.action === 'update' ? [change.before] : []));
+  const updated = changes.filter((change) => change.action === 'update');
   const misread = updated.find(({ key }) => swallowed.has(key));
   if (misread !== undefined) {
     const message = `${quoted(misread.key)} has a value in the cluster but none in the file`;
@@ -178,6 +179,8 @@ async function checkUpdates(
       hint: 'quote values that start with |, > or #; to clear the value, write ""',
     });
   }
-  const expiring = updated.filter((item) => !isPermanent(item));
-  await noteKeys(reporter, expiring, 'will no longer expire: an update removes the TTL or lease');
+  const expiring = updated.flatMap(({ before, localExpiresAtMs }) =>
+    isPermanent(before) || (localExpiresAtMs !== undefined && !before.leaseId) ? [] : before,
+  );
+  await noteKeys(reporter, expiring, 'will lose the current TTL or lease');
 }

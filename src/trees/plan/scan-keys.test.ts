@@ -57,10 +57,10 @@ it('reads a list that is longer than a page', async () => {
   expect(stdout).toContain('1 to create, 0 to update, 4000 to delete');
 });
 
-it('warns only about the lists that the user can partly read', async () => {
+it.each(['', ' --replace-lists'])('apply%s fails only on a partly readable list', async (flag) => {
   const [readable, stdin] = [['db/', 'zones/0'], 'db/hosts: [a]\nzones: [a]'];
-  const { exit, stderr } = await node.runReading(readable, 'apply - --dry-run', { stdin });
-  expect([exit, stderr.match(/under "[^"]*"/g)]).toEqual([0, ['under "zones/"']]);
-  const replace = 'apply - --dry-run --replace-lists';
-  expect((await node.runReading(readable, replace, { stdin })).exit).toBe(5);
+  const line = `apply - --dry-run${flag}`;
+  const { exit, stderr } = await node.runReading(readable, line, { stdin });
+  expect([exit, stderr.match(/under "[^"]*"/g)]).toEqual([5, ['under "zones/"']]);
+  expect((await node.runReading(readable, `${line} --allow-partial`, { stdin })).exit).toBe(0);
 });

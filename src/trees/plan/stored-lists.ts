@@ -1,9 +1,7 @@
-import { rejectIfRestricted } from '../../client/keys/key-range.ts';
-import { peek } from '../../client/keys/read-keys.ts';
 import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
-import { reportIfRestricted, type TreeContext } from '../context.ts';
+import type { TreeContext } from '../context.ts';
 import { readItems } from '../read-items.ts';
 import { enclosingLists, inferLists } from './list-items.ts';
 import type { Values } from './plan.ts';
@@ -17,7 +15,6 @@ export async function readExtraListKeys(
   context: TreeContext,
   lists: ReadonlySet<string>,
   desired: Values,
-  replaceLists = false,
 ): Promise<Map<string, Item>> {
   const outermost = [...lists].filter((list) => enclosingLists(list, lists).length === 1);
   const scalars = new Set(outermost.map((list) => list.slice(0, -1)).filter(Boolean));
@@ -25,25 +22,23 @@ export async function readExtraListKeys(
     ...outermost.map(spanOfList),
     ...Array.from(scalars, (start) => ({ start, end: `${start}\0` })),
   ]);
-  if (!isComplete) for (const list of outermost) await checkReadable(context, list, replaceLists);
+  if (!isComplete) await requireWholeLists(context, lists);
   const listed = keys.filter((key) => scalars.has(key) || enclosingLists(key, lists).length > 0);
   const extra = listed.filter((key) => !desired.has(key));
   return readItems(context, extra);
 }
 
-/** `replaceLists` requires read access to the entire list, because keys that the user can't read would be left behind. */
-async function checkReadable(
+/** A list can be checked or replaced only if the user can read all of its stored keys. */
+export async function requireWholeLists(
   context: TreeContext,
-  prefix: string,
-  replaceLists: boolean,
+  lists: ReadonlySet<string>,
 ): Promise<void> {
-  const range = { prefix };
-  const advice = 'ask for read access to the whole list';
-  const restriction = replaceLists
-    ? rejectIfRestricted(range, 'the list cannot be replaced', advice)
-    : reportIfRestricted(context, range, 'list items may keep old fields that you cannot read');
-  const read = peek(context.client, range, { ...context.call, ...restriction });
-  await (replaceLists ? read : orFailure(read, ['PERMISSION_DENIED', 'UNIMPLEMENTED']));
+  for (const prefix of lists) {
+    if (enclosingLists(prefix, lists).length > 1) continue;
+    const { isComplete } = await scanReadable(context, [spanOfList(prefix)]);
+    if (!isComplete)
+      context.reporter.restricted({ prefix }, 'the list may keep old items or fields');
+  }
 }
 
 /**
@@ -78,13 +73,13 @@ function spanOfFirstItem(list: string): Span {
     : { start: `${list}0]`, end: `${list}0^` };
 }
 
-/** Finds no keys if permission is denied or the server doesn't support range reads. */
+/** Finds no keys if permission is denied. */
 async function scanReadable(context: TreeContext, spans: readonly Span[]) {
   let isComplete = true;
   const onRestricted = (): void => {
     isComplete = false;
   };
   const scan = scanSpans(context, spans, { onRestricted });
-  const keys = await orFailure(scan, ['PERMISSION_DENIED', 'UNIMPLEMENTED']);
+  const keys = await orFailure(scan, ['PERMISSION_DENIED']);
   return keys instanceof MokvError ? { keys: [], isComplete: false } : { keys, isComplete };
 }

@@ -113,7 +113,7 @@ export class Actions {
       ),
       named: [tree],
       expected,
-      ...(prunes && prefix !== tree && { refusals: /--include-siblings/ }),
+      ...(prefix !== tree && { refusals: /--include-siblings/ }),
     };
   }
 
@@ -124,7 +124,7 @@ export class Actions {
     const expected = { ...(isCopy && !prunes ? keys : withoutTree(keys, isCopy ? to : from)) };
     for (const [key, entry] of Object.entries(keys)) {
       if (key.startsWith(from) && entry.expiry !== 'lease')
-        expected[to + key.slice(from.length)] = isCopy ? { value: entry.value } : entry;
+        expected[to + key.slice(from.length)] = entry;
     }
     const typed = [from, to].map((tree) => (tree.endsWith('/') ? this.#typed(tree) : tree));
     return {

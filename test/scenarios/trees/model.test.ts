@@ -134,8 +134,7 @@ async function checkAction(
       Boolean(mayLeave?.includes(key)) &&
       stderr.includes(`"${key}" was not reverted because it had a lease`),
   );
-  if (expected && !(readable && stderr.includes('read only some')))
-    expect(after.keys, context).toEqual({ ...expected, ...left });
+  if (expected) expect(after.keys, context).toEqual({ ...expected, ...left });
   if (preview === undefined) return after;
   expect(preview.exit, context).toBe(0);
   const plan = JSON.parse(preview.stdout);

@@ -74,8 +74,7 @@ it('does not treat an unreadable key as absent', async () => {
   for (const [line, exit] of [
     ['copy -r e f --prune -y', 5],
     ['rename -r e f -y', 5],
-    ['export e/ -o env', 0],
-    ['copy -r e f', 0],
+    ['copy -r e f --allow-partial', 0],
   ]) {
     expect(await run(`${line} --cert ${MOKV_CERT} --key ${MOKV_KEY}`)).toMatchObject({
       exit,

@@ -93,15 +93,6 @@ it('never moves, replaces, prunes or exports a leased key', async () => {
   expect((await cluster.run('copy -r b a --overwrite -y')).stderr).toContain('attached to a lease');
 });
 
-it('handles TTLs the same way as for a single key', async () => {
-  await cluster.run('set a/x 1 --ttl 1h');
-  expect((await cluster.run('copy -r a b')).stderr).toContain('("a/x") copied without TTL');
-  expect((await meta('b/x')).ttl_ms).toBeUndefined();
-  await cluster.run('copy -r a c --keep-ttl');
-  await cluster.run('rename -r c d -y');
-  expect((await meta('d/x')).ttl_ms / 3_600_000).toBeCloseTo(1, 1);
-});
-
 it('warns that a large tree needs several revisions, and resumes after a conflict', async () => {
   cluster.setKeys({ 'a/x': 'x'.repeat(2 ** 20), 'a/y/z': 'z'.repeat(2 ** 20) });
   comeBetween({ 'b/y/z': 'theirs' });

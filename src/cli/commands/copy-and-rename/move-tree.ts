@@ -3,7 +3,6 @@ import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { noteKeys } from '../../../trees/context.ts';
 import type { Plan } from '../../../trees/plan/plan.ts';
 import {
   type CopyOptions,
@@ -11,7 +10,7 @@ import {
   planCopy,
   readCopySource,
 } from '../../../trees/plan/plan-copy.ts';
-import { filterExpiring } from '../../../trees/read-items.ts';
+import { allowPartialFlag } from '../../advice/restricted-reads.ts';
 import { requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { withTransferClient } from '../../framework/arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
@@ -19,7 +18,7 @@ import { ifRevFlag } from '../../framework/arguments/write-options.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { applyFlags, applyPlan } from '../shared/trees/apply-plan.ts';
 import { countChanges } from '../shared/trees/plan-output.ts';
-import { reporterOf, withTreeContext } from '../shared/trees/tree-context.ts';
+import { withTreeContext } from '../shared/trees/tree-context.ts';
 import { listFlags, resolveTree, type Side, treeFlags } from '../shared/trees/tree-flags.ts';
 
 export const renameFlags = [
@@ -27,6 +26,7 @@ export const renameFlags = [
   ifRevFlag,
   ...treeFlags,
   ...listFlags,
+  allowPartialFlag,
   ...applyFlags,
 ];
 
@@ -41,14 +41,12 @@ export type MoveOptions = OptionsOf<typeof renameFlags> & Partial<OptionsOf<type
 
 /** Copies a tree, using the values read at planning time. */
 export async function copyTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
-  const { overwrite, prune, replaceLists, keepTtl, dryRun } = run.options;
+  const { overwrite, prune, replaceLists, dryRun } = run.options;
   const { source, target } = await resolveTrees(run, from, to);
   const destructiveFlag =
     (prune && '--prune') || (overwrite && '--overwrite') || (replaceLists && '--replace-lists');
   if (destructiveFlag && !dryRun) requireConfirmable(run, destructiveFlag);
-  const { items, plan } = await planTarget(source, target, { ...run.options, isRename: false });
-  const losingTtl = keepTtl ? [] : filterExpiring(items);
-  await noteKeys(reporterOf(run), losingTtl, 'copied without TTL; use --keep-ttl to preserve it');
+  const { plan } = await planTarget(source, target, { ...run.options, isRename: false });
   const question = destructiveFlag ? buildPrompt(plan, target) : undefined;
   await applyPlan(target.run, plan, { question });
 }

@@ -17,33 +17,31 @@ async function createFile(name: string, text: string): Promise<string> {
   return join(directory, name);
 }
 
-describe('a .properties file that 0.3 read as YAML', () => {
+describe('a .properties file that is also valid YAML', () => {
   const text = 'name: "shop"\nport: 80 # web\nhost: h\n';
   const asYaml = { name: 'shop', port: '80', host: 'h' };
   const asJava = { name: '"shop"', port: '80 # web', host: 'h' };
 
-  it('changes stored values only with a warning, even with -q', async () => {
+  it.each(['apply -yq', 'diff'])('is refused by %s', async (line) => {
     const path = await createFile('a.properties', text);
     cluster.setKeys(asYaml);
-    const { exit, stderr } = await cluster.run(['apply', path, '-q']);
-    expect([exit, stored()]).toEqual([0, asJava]);
+    const { exit, stdout, stderr } = await cluster.run(`${line} ${path}`);
+    expect([exit, stdout, stored()]).toEqual([2, '', asYaml]);
     expect(stderr).toMatch(
       /2 keys \("name", "port"\) \[ambiguous-value\]\n.*--format properties.*--format yaml/,
     );
-    expect((await cluster.run(['apply', path])).stderr).toBe('');
   });
 
   it.each([
     ['yaml', asYaml],
     ['properties', asJava],
-  ])('needs --format %s in strict mode', async (format, values) => {
-    const words = ['apply', await createFile('a.properties', text), '--strict'];
-    expect([(await cluster.run(words)).exit, stored()]).toEqual([2, {}]);
+  ])('is read with --format %s', async (format, values) => {
+    const words = ['apply', await createFile('a.properties', text)];
     expect((await cluster.run([...words, '--format', format])).stderr).toBe('');
     expect(stored()).toEqual(values);
   });
 
-  it.each(['a=1\nb="x" # y\n', 'a: 1\nb: x y\n', 'a: null\n'])(
+  it.each(['a=1\nb="x" # y\n', 'a: 1\nb: x y\n', 'a: null\n', 'title=Note: hello\n'])(
     'is not ambiguous with %j',
     async (text) => {
       const path = await createFile('a.properties', text);
@@ -54,17 +52,19 @@ describe('a .properties file that 0.3 read as YAML', () => {
   it.each([
     ['a: C:\\users\n', { a: 'C:\\users' }],
     ['a: 1\n#---\nb: 2\n', { a: '1', b: '2' }],
-  ])('is still read as YAML if Java rejects %j', async (text, values) => {
-    const { stderr } = await cluster.run(['apply', await createFile('a.properties', text)]);
-    expect([stored(), stderr]).toEqual([values, expect.stringContaining('[ambiguous-value]')]);
+  ])('needs --format yaml if Java rejects %j', async (text, values) => {
+    const words = ['apply', await createFile('a.properties', text)];
+    expect((await cluster.run(words)).stderr).toMatch(/\[ambiguous-value\]\n.*--format yaml/);
+    await cluster.run([...words, '--format', 'yaml']);
+    expect(stored()).toEqual(values);
   });
 });
 
 describe('$$ in a .env file', () => {
-  it('is read as $ with a warning, and never expands the name after it', async () => {
-    const { stderr } = await cluster.run('apply - -q', { stdin: 'B=x\nA=$$B\nC=pa$$\n' });
-    expect(stderr).toContain('1 key ("A") with $$ read as $ [ambiguous-value]');
-    expect(stored()).toEqual({ A: '$B', B: 'x', C: 'pa$$' });
+  it('is refused before a name', async () => {
+    const { exit, stderr } = await cluster.run('apply - -q', { stdin: 'B=x\nA=$$B\nC=pa$$\n' });
+    expect([exit, stored()]).toEqual([2, {}]);
+    expect(stderr).toMatch(/1 key \("A"\).*\[ambiguous-value\]\n.*--format env.*--no-interpolate/);
   });
 
   it.each([
@@ -78,7 +78,7 @@ describe('$$ in a .env file', () => {
   });
 });
 
-describe.each(['import', 'apply'])('%s of lines that 0.3 decoded', (command) => {
+describe.each(['import', 'apply'])('%s of records that may be Base64', (command) => {
   it.each([
     ['{"key":"a","value":"aGk=","flags":1}\n', 'aGk=', 'hi'],
     [
@@ -86,33 +86,54 @@ describe.each(['import', 'apply'])('%s of lines that 0.3 decoded', (command) => 
       'deadbeefdeadbeef',
       'uæ\x9dmç\x9fuæ\x9dmç\x9f',
     ],
-  ])('stores %j as written, with a warning', async (text, written, decoded) => {
+  ])('needs --format for %j', async (text, written, decoded) => {
     const line = `${command} ${await createFile('a.ndjson', text)}`;
-    expect((await cluster.run(`${line} --strict`)).exit).toBe(2);
-    expect(stored()).toEqual({});
     expect((await cluster.run(`${line} -q`)).stderr).toMatch(
       /\[ambiguous-value\]\n.*--format consul.*--format mokv/,
     );
+    expect(stored()).toEqual({});
+    await cluster.run(`${line} --format mokv`);
     expect(stored()).toEqual({ a: written });
-    await cluster.run(`${line} --strict --format consul`);
+    await cluster.run(`${line} --format consul`);
     expect(stored()).toEqual({ a: decoded });
   });
 });
 
-it.each([['ambiguous-format', 'apply -', 'a.b=1\n', 'apply - --format env']])(
-  'strict mode refuses %s until the intent is stated',
-  async (check, line, stdin, stated) => {
-    cluster.setKeys({ 'p/a': '1' });
-    const { exit, stderr } = await cluster.run(`${line} --strict`, { stdin });
-    expect([exit, stored(), stderr]).toEqual([2, { 'p/a': '1' }, expect.stringContaining(check)]);
-    expect((await cluster.run(`${stated} --strict`, { stdin })).exit).toBe(0);
-  },
-);
+it.each([
+  ['shop.address=Main St # 12', 'properties', { 'shop.address': 'Main St # 12' }],
+  ['a=1\nb.c="x"', 'properties', { a: '1', 'b.c': '"x"' }],
+  ['ports = [80]', 'toml', { 'ports/0': '80' }],
+  ['env=prod: 1', 'env', { env: 'prod: 1' }],
+])('%j needs --format, because it reads differently as %s', async (stdin, format, values) => {
+  const stderr = expect.stringMatching(`ambiguous-format.*\n.*--format ${format}`);
+  for (const line of ['diff -', 'apply - -yq'])
+    expect(await cluster.run(line, { stdin })).toEqual({ exit: 2, stdout: '', stderr });
+  await cluster.run(`apply - --format ${format}`, { stdin });
+  expect(stored()).toEqual(values);
+});
+
+it.each([
+  ['server.port=80', { 'server.port': '80' }],
+  ['port = 80', { port: '80' }],
+  ['A="x" # y', { A: 'x' }],
+  ["A='x\nb.c=1'", { A: 'x\nb.c=1' }],
+])('%j needs no --format', async (stdin, values) => {
+  expect([(await cluster.run('apply -', { stdin })).stderr, stored()]).toEqual(['', values]);
+});
+
+it('accepts an unused anchor with --format yaml', async () => {
+  const stdin = 'tag: &tag v1';
+  expect((await cluster.run('diff -', { stdin })).stderr).toMatch(
+    /unused-anchor.*\n.*--format yaml/,
+  );
+  await cluster.run('apply - --format yaml', { stdin });
+  expect(stored()).toEqual({ tag: 'v1' });
+});
 
 it.each([
   ['apply -', 'a: &Co Ltd'],
   ['txn', 'then:\n- op: set\n  key: a\n  value: &Co Ltd'],
   ['batch', 'set a {"b":1}'],
-])('strict mode refuses to let %s drop part of a value', async (line, stdin) => {
-  expect([(await cluster.run(`${line} --strict`, { stdin })).exit, stored()]).toEqual([2, {}]);
+])('refuses to let %s drop part of a value', async (line, stdin) => {
+  expect([(await cluster.run(line, { stdin })).exit, stored()]).toEqual([2, {}]);
 });

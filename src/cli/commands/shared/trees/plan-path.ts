@@ -4,16 +4,18 @@ import { limits } from '../../../../shared/keys/size-limits.ts';
 import { documentFormats, exportFormats } from '../../../../trees/formats/file-format.ts';
 import { readDesired } from '../../../../trees/formats/read-desired.ts';
 import { type FilePlan, planFile } from '../../../../trees/plan/plan-file.ts';
+import { allowPartialFlag } from '../../../advice/restricted-reads.ts';
 import { flag, type OptionsOf, repeatable } from '../../../framework/arguments/flags.ts';
 import { openInput } from '../../../framework/arguments/read-input.ts';
 import type { Run } from '../../../framework/command-context.ts';
 import { printWarning, writeLines } from '../../../framework/output/output.ts';
+import { checkSafety } from '../../../framework/safety.ts';
 import { withTreeContext } from './tree-context.ts';
 import { listFlags, siblingHint, siblingsFlag } from './tree-flags.ts';
 
 /** Help text on input formats, shared by `apply` and `diff`. */
 export const planHelp = `Directory: each file becomes a key named after its path. Hidden files are skipped.
-Export: any file that import accepts.
+Export: any file that import accepts. apply uses its TTLs, and diff ignores them.
 YAML, JSON, TOML: maps and lists become folders; nulls are skipped. This sets db/port and hosts/0:
   db:
     port: 5432
@@ -33,6 +35,7 @@ export function planFlags(pruneDescription: string) {
       '--allow-empty',
       'allow empty input to prune all keys, and a missing value to clear a key',
     ),
+    allowPartialFlag,
     flag('--format <format>', 'input format (detected by default)').choices([
       ...documentFormats,
       ...exportFormats,
@@ -60,11 +63,10 @@ export async function planPath(run: Run<PlanOptions>, path: string): Promise<Fil
   const onSkipped = (notice: string) => writeLines(run.stderr, [notice]);
   const file = await readDesired(openInput(run, path), run.options, onSkipped);
   for (const note of file.warnings()) await printWarning(run, note);
+  // With two readings of the file, even a diff could be wrong.
+  await checkSafety(run, ...file.risks);
   const options = { ...run.options, siblingHint: siblingHint(run, 'change') };
-  const plan = await withTreeContext(run, (context) => planFile(context, file, options));
-  // If the cluster already matches the file, the user has accepted this reading of it.
-  if (plan.changes.length === 0) return plan;
-  return { ...plan, risks: [...file.risks, ...(plan.risks ?? [])] };
+  return withTreeContext(run, (context) => planFile(context, file, options));
 }
 
 export function checkPrune({ prefix, prune }: PlanOptions): void {

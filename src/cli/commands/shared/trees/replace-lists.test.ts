@@ -44,13 +44,13 @@ it.each([
   [users, 'u: ann'],
   ['u: [ann]', 'u: [{name: ann}]'],
   ['t: [{u: [a, b]}]', 't: [{u: [c]}]'],
-])('after %j, %j mixes no items and deletes nothing', async (before, stdin) => {
+])('after %j, %j leaves keys over only with --merge-lists', async (before, stdin) => {
   await cluster.run('apply -', { stdin: before });
-  expect(await cluster.run('apply -', { stdin })).toEqual({
-    exit: 0,
-    stdout: expect.stringContaining('0 deleted'),
-    stderr: expect.stringContaining('left over'),
-  });
+  const stderr = expect.stringContaining('[list-leftovers]');
+  expect(await cluster.run('apply -', { stdin })).toMatchObject({ exit: 2, stderr });
+  expect((await cluster.run('apply - --merge-lists', { stdin })).stdout).toContain('0 deleted');
+  expect((await cluster.run('apply - --replace-lists', { stdin })).exit).toBe(0);
+  expect((await cluster.run('apply -', { stdin })).exit).toBe(0);
 });
 
 it.each([
@@ -58,7 +58,7 @@ it.each([
   ['u: [{id: 1, name: ann, pw: x}]', 'u: [{id: 1, name: anne}]'],
   [backends, 'u: [{addr: a, weight: 2}, {addr: b, weight: 1}]'],
   ['u: [{a: 1, b: 2}]', 'u: [{a: 1, c: 3}]'],
-])('after %j, %j keeps the other fields without a warning', async (before, stdin) => {
+])('after %j, %j keeps the other fields without a flag', async (before, stdin) => {
   await cluster.run('apply -', { stdin: before });
   expect(await cluster.run('apply - --strict', { stdin })).toEqual({
     exit: 0,
@@ -79,11 +79,11 @@ it.each([
   [backends, 'u: [{addr: new}, {addr: b}]'],
   ['u: [{name: a, mode: slow}, {name: b, mode: fast}]', 'u: [{mode: fast}]'],
   ['u: [{name: a, n: 1, admin: true}, {name: a, n: 2}]', 'u: [{name: a, n: 3}]'],
-])('after %j, %j keeps the other fields with a warning', async (before, stdin) => {
+])('after %j, %j keeps the other fields only with --merge-lists', async (before, stdin) => {
   await cluster.run('apply -', { stdin: before });
   const stderr = expect.stringContaining('[inherited-fields]');
-  expect(await cluster.run('apply - --strict', { stdin })).toMatchObject({ exit: 2, stderr });
-  expect(await cluster.run('apply - -q', { stdin })).toMatchObject({ exit: 0, stderr });
+  expect(await cluster.run('apply - -yq', { stdin })).toMatchObject({ exit: 2, stderr });
+  expect((await cluster.run('apply - --merge-lists', { stdin })).stdout).toContain('0 deleted');
 });
 
 it('--replace-lists empties a list and keeps every other key', async () => {
@@ -105,11 +105,11 @@ it.each([0, 40])(
   },
 );
 
-it.each(['copy', 'rename'])('%s -r warns of mixed items, or replaces lists', async (command) => {
+it.each(['copy', 'rename'])('%s -r refuses to mix items, or replaces lists', async (command) => {
   await cluster.run('apply -', { stdin: `{qa: {u: [{name: bob}]}, prod: {${users}, z: 1}}` });
   const line = `${command} -r qa prod --overwrite -yq`;
   expect((await cluster.run(`${line} --dry-run`)).stderr).toContain('"prod/u/0/admin"');
-  expect((await cluster.run(`${line} --strict`)).exit).toBe(2);
+  expect((await cluster.run(line)).exit).toBe(2);
   expect((await cluster.run(`${line} --dry-run --merge-lists`)).stderr).toBe('');
   expect(await cluster.run(`${line} --replace-lists`)).toMatchObject({ exit: 0, stderr: '' });
   expect((await cluster.run('export prod/ -o yaml')).stdout).toBe('u:\n  - name: bob\nz: 1\n');

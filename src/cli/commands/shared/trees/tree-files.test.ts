@@ -90,7 +90,7 @@ describe('with a cluster', () => {
   it('a variable updates the key that it maps to', async () => {
     cluster.setKeys({ 'p/db/host': 'old', 'p/proxy': '1' });
     const apply = (stdin: string) => cluster.run('apply - --prefix p/ --prune -y', { stdin });
-    expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('clears 1 key ("p/db/host")');
+    expect((await apply('DB_HOST=\nproxy=1')).stderr).toContain('would clear 1 key ("p/db/host")');
     expect((await apply('DB_HOST=new\nproxy=1\nPROXY=2')).stdout).toContain(
       '+ p/PROXY\n~ p/db/host\n1 created',
     );

@@ -2,14 +2,15 @@ import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { encodingOf } from '../../shared/formats/text.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import type { Risk, SafetyCheck } from '../../shared/safety-checks.ts';
 import type { FileContent } from './file-content.ts';
 
 /** Bytes to examine for YAML syntax; enough to get past a license header. */
 const headBytes = 8 * 1024;
 
 /**
- * Reads a file named *.toml or *.properties, which may contain YAML. If it is valid in both formats, the
- * name decides, because Java's syntax keeps the quotes and the text after a # that YAML would drop.
+ * Reads a file named *.toml or *.properties, which may contain YAML. A .properties file that is valid in both
+ * formats can be ambiguous, because Java's syntax keeps the quotes and the text after a # that YAML would drop.
  */
 export async function readNamedOrYaml(
   format: 'toml' | 'properties',
@@ -21,17 +22,16 @@ export async function readNamedOrYaml(
   if (format === 'toml' && !(named instanceof MokvError)) return named;
   const yaml = await orFailure(read());
   const check = 'ambiguous-value';
-  const hint =
-    'use --format properties to keep quotes and # in values, or --format yaml to drop them';
   if (named instanceof MokvError) {
     if (yaml instanceof MokvError) throw named;
-    const message = `the file is read as YAML, not as Java properties (${named.message})`;
+    const message = `the file is valid as YAML, but not as Java properties (${named.message})`;
+    const hint = 'to read it as YAML, add --format yaml';
     if (format === 'properties') yaml.risks.push({ check, message, hint });
     return yaml;
   }
-  const keys = yaml instanceof MokvError ? [] : differingKeys(named, yaml);
-  const message = `the file is read as Java properties, but as YAML it differs in ${formatKeyCount(keys)}`;
-  if (keys.length > 0) named.risks.push({ check, message, hint });
+  // YAML also accepts `title=Note: hello`, as the key `title=Note`.
+  if (!/^[^\s:#!]+=/m.test(bytes.toString('latin1', 0, headBytes)))
+    named.risks.push(...compareReadings(check, [format, named], ['yaml', yaml]));
   return named;
 }
 
@@ -46,10 +46,18 @@ function isStructured(bytes: Buffer): boolean {
   return /^[^\s!=]+:[ \t]*\n\s*?([ \t][^\s=]+:\s|- )/m.test(lines) && !/^[^\s:]+ ?=/m.test(lines);
 }
 
-/** Ignores nulls, which are not valid values in YAML input. */
-function differingKeys(named: FileContent, yaml: FileContent): string[] {
-  return [...new Set([...named.values.keys(), ...yaml.values.keys()])].filter((key) => {
-    const [one, other] = [named.values.get(key), yaml.values.get(key)];
-    return one && other ? Buffer.compare(one, other) !== 0 : !yaml.skipped.has(key);
+/** Checks whether a file that is also valid in another format has different keys or values in it, apart from nulls. */
+export function compareReadings(
+  check: SafetyCheck,
+  [format, content]: readonly [string, FileContent],
+  [otherFormat, other]: readonly [string, FileContent | MokvError],
+): Risk[] {
+  if (other instanceof MokvError) return [];
+  const keys = [...new Set([...content.values.keys(), ...other.values.keys()])].filter((key) => {
+    const [a, b] = [content.values.get(key), other.values.get(key)];
+    return a && b ? Buffer.compare(a, b) !== 0 : !other.skipped.has(key);
   });
+  if (keys.length === 0) return [];
+  const message = `the input is valid as ${format} and as ${otherFormat}, but the readings differ in ${formatKeyCount(keys)}`;
+  return [{ check, message, hint: `add --format ${format} or --format ${otherFormat}` }];
 }
