@@ -160,8 +160,8 @@ function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | u
 
 /**
  * Whether the change overwrites an existing key and therefore requires `overwrite`. A destination key that already
- * has the source's value doesn't count, so an interrupted copy or rename can be rerun, unless it would expire sooner
- * or become permanent.
+ * has the source's value doesn't count, so an interrupted copy or rename can be rerun, unless its TTL would be
+ * added, removed or shortened.
  */
 function replaces(change: PlannedChange): boolean {
   if (change.action !== 'update') return false;
