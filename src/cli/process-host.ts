@@ -77,6 +77,7 @@ function processContext(signal: AbortSignal, abandoned: AbortSignal): CommandCon
     argv: process.argv.slice(2),
     commands: commandTable,
     folderCommands: folderCommandTable,
+    host: { name: 'shell' },
     environment: readEnvironment(),
     // A getter, because the first access opens stdin, which takes time and keeps the process alive.
     get stdin() {

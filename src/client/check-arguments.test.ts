@@ -13,7 +13,7 @@ const wrong: [name: string, call: (client: Untyped) => unknown, message: string,
       'a prefix that is undefined',
       (kv) => kv.deleteRange?.({ prefix: undefined }),
       "the range's prefix is undefined",
-      'omit prefix instead of passing undefined; {} selects all keys',
+      'omit a bound that should not limit the range; {} selects all keys',
     ],
     [
       'one that is null',

@@ -350,9 +350,10 @@ export function validateDeleteRange(given: KeyRange, outer: object): KeyRange {
   const range = validateRange(given);
   for (const name of boundNames) {
     if (given[name] === null) throw mustBe(name, 'a string', null);
-    if (name in given && given[name] === undefined) {
-      throw new MokvError('USAGE', `the range's ${name} is undefined`, {
-        hint: `omit ${name} instead of passing undefined; {} selects all keys`,
+    if (name in given && !given[name]) {
+      const problem = given[name] === '' ? 'empty' : 'undefined';
+      throw new MokvError('USAGE', `the range's ${name} is ${problem}`, {
+        hint: 'omit a bound that should not limit the range; {} selects all keys',
       });
     }
   }

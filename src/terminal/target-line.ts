@@ -1,8 +1,7 @@
 import type { ResolvedConnection } from '../client/contexts/resolve-connection.ts';
 
 /**
- * Returns the context name to display. A non-production context is hidden if a flag or environment variable overrides
- * its endpoints, since they may then point to another cluster.
+ * Returns the context name to display. A non-production context is hidden if something overrides its endpoints, since they may then point to another cluster.
  */
 export function shownContext(connection: ResolvedConnection): string | undefined {
   return connection.production || !isOverridden(connection) ? connection.context.value : undefined;
@@ -17,7 +16,7 @@ export function describeConnection(connection: ResolvedConnection): string {
 }
 
 function isOverridden({ endpoints }: ResolvedConnection): boolean {
-  return /^(flag|env)/.test(endpoints.source);
+  return !/^(default|context )/.test(endpoints.source);
 }
 
 /** The line that every confirmation shows, so that nobody changes the wrong cluster or directory. */

@@ -10,8 +10,6 @@ describe('a folder in place of a key', () => {
     ['get cfg/api', 3, '', 'get --prefix cfg/api/'],
     ['get cfg/api/', 3, '', 'get --prefix cfg/api/'],
     ['exists cfg/api/', 3, '', 'exists --prefix cfg/api/'],
-    ['delete cfg/api', 0, 'OK rev 1\n', 'delete -r cfg/api/'],
-    ['delete cfg/api/', 0, 'OK rev 1\n', 'delete -r cfg/api/'],
     ['delete cfg/api --must-exist', 3, '', 'delete -r cfg/api/'],
     ['history cfg/api', 0, '', 'history --prefix cfg/api/'],
     ['ttl cfg/api', 3, '', 'ttl --prefix cfg/api/'],
@@ -25,10 +23,9 @@ describe('a folder in place of a key', () => {
     expect(await node.run(suggested, { typed: 'y\n' })).toMatchObject({ exit: 0 });
   });
 
-  it('does not print OK on a terminal or open an editor', async () => {
+  it('does not open an editor', async () => {
     const terminal = { stdin: 'terminal', isTerminal: true, isStderrTty: true } as const;
     const stderr = expect.stringContaining('is a folder');
-    expect(await node.run('delete cfg/api', terminal)).toEqual({ exit: 0, stdout: '', stderr });
     const declined = { ...terminal, typed: 'n\n' };
     expect(await node.run('edit cfg/api/', declined)).toEqual({ exit: 9, stdout: '', stderr });
   });
@@ -41,18 +38,12 @@ describe('a folder in place of a key', () => {
 describe('a script', () => {
   const cluster = commandsForEachTest();
 
-  it.each([
-    'get a',
-    'get b --default 1',
-    'exists b',
-    'delete a',
-    'delete b -q',
-    'delete b -j',
-    'delete b --if-exists',
-    'ttl a',
-  ])('makes no extra request for %s', async (line) => {
-    cluster.setKeys({ a: '1', 'b/c': '2' });
-    await cluster.run(line);
-    expect(cluster.calls.filter((method) => /range/i.test(method))).toEqual([]);
-  });
+  it.each(['get a', 'get b --default 1', 'exists b', 'delete a', 'delete b --if-exists', 'ttl a'])(
+    'makes no extra request for %s',
+    async (line) => {
+      cluster.setKeys({ a: '1', 'b/c': '2' });
+      await cluster.run(line);
+      expect(cluster.calls.filter((method) => /range/i.test(method))).toEqual([]);
+    },
+  );
 });

@@ -1,20 +1,20 @@
 import { inChangeset } from '../../client/keys/changeset.ts';
-import type { CallOptions, OperationResult } from '../../client/kv-api.ts';
-import type { KvClient } from '../../client/kv-client.ts';
-import { MokvError } from '../../shared/errors.ts';
+import type { OperationResult } from '../../client/kv-api.ts';
+import { hintOf, MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
 import type { InputLine } from '../../shared/files/input.ts';
 import { parseJsonRecord } from '../../shared/formats/json.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { hasBareJson, splitText } from '../../terminal/shell-words.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
+import { lostQuotesError } from '../advice/lost-quotes.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import { readLines } from '../framework/arguments/read-input.ts';
 import { noteFlag, parseIncrement } from '../framework/arguments/write-options.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
+import { isGuarded } from '../framework/empty-values.ts';
 import { exitCodeOf, ReportedExit } from '../framework/exit-codes.ts';
 import {
   formatResultLine,
@@ -28,9 +28,9 @@ import {
   printNote,
   write,
 } from '../framework/output/output.ts';
-import { warnOrRefuse } from '../framework/safety.ts';
-import { isMarker, setMarker } from './shared/keys/marker-keys.ts';
-import { parseOperation, type SingleOperation } from './shared/keys/parse-operation.ts';
+import type { KeyOperation } from '../framework/traits.ts';
+import { ifExistsFlag, runOperation } from './shared/keys/key-operations.ts';
+import { parseOperation } from './shared/keys/parse-operation.ts';
 
 export const command = defineCommand({
   sentence: 'Run many independent operations concurrently; --timeout applies to each.',
@@ -51,7 +51,7 @@ A failed operation does not stop the others; the first failure determines the ex
 A malformed line stops the batch, but the lines before it are still executed.`,
   arguments: [argument('[file]', 'file with one operation per line; reads stdin if omitted or -')],
   // One JSON document per input line.
-  flags: [noteFlag],
+  flags: [ifExistsFlag, noteFlag],
   schema: ({ z, operationResultShape }) =>
     z.object({
       line: z.number().describe('input line number, starting at 1'),
@@ -74,26 +74,24 @@ const limits = {
 } as const;
 
 /** Runs operations concurrently and prints their results in input order. */
-async function runBatch(run: Run, file: string | undefined): Promise<void> {
+async function runBatch(run: Run<typeof ifExistsFlag>, file: string | undefined): Promise<void> {
   const printer = new ResultPrinter(run);
   await withClient(run, async (client, limited) => {
     // Ignore errors here: if the cluster is unavailable, each operation reports its own failure.
     const all = await inChangeset(client, limited).catch(() => limited);
     const open: Promise<void>[] = [];
-    // In-flight `set` operations with `ifEmpty` (no value was given), by key. Unlike other operations, these can take
-    // several RPCs, so later operations on the same key must wait to stay in order.
-    const markers = new Map<string, Promise<OperationResult>>();
+    // A guarded `set` can take several RPCs, so later operations on its key must wait to stay in order.
+    const guarded = new Map<string, Promise<OperationResult>>();
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {
         const operation = parseLine(line);
-        warnOrRefuse(run, findLostQuotes(line));
         const { key } = operation;
-        if (markers.has(key)) await markers.get(key);
+        if (guarded.has(key)) await guarded.get(key);
         const call = { ...all, perfDeadline: performance.now() + run.options.timeout };
-        let result = callClient(client, operation, call).catch(asFailure);
-        if (isMarker(operation)) {
-          result = result.finally(() => markers.delete(key));
-          markers.set(key, result);
+        let result = runOperation(run, client, operation, call).catch(asFailure);
+        if (isGuarded(operation)) {
+          result = result.finally(() => guarded.delete(key));
+          guarded.set(key, result);
         }
         open.push(printer.print(line.number, operation, result));
         if (open.length >= limits.inFlightMax) await open.shift();
@@ -106,15 +104,8 @@ async function runBatch(run: Run, file: string | undefined): Promise<void> {
   if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
 }
 
-function findLostQuotes({ number, text }: InputLine): Risk | undefined {
-  if (!/^\s*set\s.*\s[[{]/.test(text) || !hasBareJson(text, splitText(text).commands))
-    return undefined;
-  const message = `line ${number}: double quotes will be stripped from the JSON value`;
-  return { check: 'lost-quotes', message, hint: 'wrap the value in single quotes' };
-}
-
 /** Throws USAGE with the line number if the line is malformed. */
-function parseLine({ number, text }: InputLine): SingleOperation {
+function parseLine({ number, text }: InputLine): KeyOperation {
   try {
     return text.trimStart().startsWith('{')
       ? parseOperation(parseJsonRecord(text))
@@ -128,8 +119,9 @@ function parseLine({ number, text }: InputLine): SingleOperation {
   }
 }
 
-function parseTextOperation(text: string): SingleOperation {
+function parseTextOperation(text: string): KeyOperation {
   const { commands, open } = splitText(text);
+  if (hasBareJson(text, commands)) throw lostQuotesError();
   const [words = [], ...others] = commands.filter((command) => command.length > 0);
   const [name, key = '', value, ...rest] = words.map((word) => word.value);
   const isSingleCommand = others.length === 0 && rest.length === 0 && open === undefined;
@@ -151,35 +143,6 @@ function asFailure(error: unknown): OperationResult {
   throw error;
 }
 
-async function callClient(
-  client: KvClient,
-  operation: SingleOperation,
-  call: CallOptions,
-): Promise<OperationResult> {
-  switch (operation.type) {
-    case 'get':
-      return { type: 'get', ...(await client.get(operation.key, call)) };
-    case 'set': {
-      const { type, key, value, ...options } = operation;
-      if (isMarker(operation))
-        return { type, ...(await setMarker(client, key, { ...options, ...call })) };
-      return { type, ...(await client.set(key, value, { ...options, ...call })) };
-    }
-    case 'delete': {
-      const { type, key, ...options } = operation;
-      return { type, ...(await client.delete(key, { ...options, ...call })) };
-    }
-    case 'increment': {
-      const { key, by, requestId } = operation;
-      return { type: 'set', ...(await client.increment(key, by, { ...call, requestId })) };
-    }
-    case 'touch': {
-      const { type, key, ttlMs } = operation;
-      return { type, ...(await client.touch(key, ttlMs, call)) };
-    }
-  }
-}
-
 /** Prints results in input order. */
 class ResultPrinter {
   /** The exit code of the first operation that failed. */
@@ -195,7 +158,7 @@ class ResultPrinter {
     this.#output = new BufferedOutput(run.stdout);
   }
 
-  print(line: number, operation: SingleOperation, result: Promise<OperationResult>): Promise<void> {
+  print(line: number, operation: KeyOperation, result: Promise<OperationResult>): Promise<void> {
     this.#inFlight += 1;
     this.#printed = this.#printed.then(async () =>
       this.#printResult(line, operation, await result),
@@ -212,14 +175,15 @@ class ResultPrinter {
 
   async #printResult(
     number: number,
-    operation: SingleOperation,
+    operation: KeyOperation,
     result: OperationResult,
   ): Promise<void> {
     const { stdout, stderr, options } = this.#run;
     this.#inFlight -= 1;
     if (result.type === 'failure') {
       this.firstFailure ??= exitCodeOf(result.error.code, 'client');
-      await write(stderr, formatStderrMessage(`line ${number}: ${result.error.message}`));
+      const hint = result.error.metadata.check && hintOf(result.error);
+      await write(stderr, formatStderrMessage(`line ${number}: ${result.error.message}`, hint));
     }
     const note = missingKeyNote(operation, result);
     if (note) await printNote(this.#run, `line ${number}: ${note}`);

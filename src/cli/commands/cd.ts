@@ -6,7 +6,7 @@ import { asFolder } from '../../terminal/key-path.ts';
 import { checkFolderIsKnown } from '../advice/check-path.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { flag } from '../framework/arguments/flags.ts';
-import { defineCommand, type Run } from '../framework/command-context.ts';
+import { defineCommand, isTyped, type Run } from '../framework/command-context.ts';
 import { printNote, writeLines } from '../framework/output/output.ts';
 import {
   findFolder,
@@ -50,7 +50,7 @@ async function resolveDestination(run: Run<typeof cdFlags>, path: string): Promi
   if (path === '-') return previousFolder(run);
   const target = resolveTarget(run, path, asFolder);
   if (run.options.force) return target.prefix;
-  if (run.folder?.isTyped) return requireFolder(run, target);
+  if (isTyped(run)) return requireFolder(run, target);
   // Skip the existence check in scripts, whose behavior must not depend on which keys exist.
   if (path !== '/') return target.prefix;
   throw new MokvError('USAGE', '"cd /" is ambiguous in a script', {

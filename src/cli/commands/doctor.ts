@@ -13,7 +13,7 @@ import { count } from '../../shared/text/quantity.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { asReplSteps } from '../../terminal/shell-words.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
-import { defineCommand, type Run } from '../framework/command-context.ts';
+import { defineCommand, isTyped, type Run } from '../framework/command-context.ts';
 import { printResult } from '../framework/output/output.ts';
 import { callEach, successesOf } from './shared/call-nodes.ts';
 import { mayListUsers } from './shared/users/due-credentials.ts';
@@ -83,6 +83,6 @@ async function inspect(
 }
 
 function formatFinding(run: Run, { severity, what, evidence, fix }: Finding): string[] {
-  const steps = run.folder?.isTyped ? asReplSteps(fix) : fix;
+  const steps = isTyped(run) ? asReplSteps(fix) : fix;
   return [`${severity}: ${what}`, `  seen: ${evidence}`, `  do:   ${steps}`];
 }

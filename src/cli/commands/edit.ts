@@ -257,7 +257,7 @@ async function folderRisk(run: Run, key: string): Promise<Risk | undefined> {
  * script and is interrupted normally.
  */
 async function editFile(
-  { environment, signal, lend }: CommandContext,
+  { environment, signal, host }: CommandContext,
   path: string,
 ): Promise<void> {
   const editor = environment.visual ?? environment.editor ?? 'vi';
@@ -267,7 +267,7 @@ async function editFile(
     isatty(0)
       ? withCtrlCIntercepted(() => sh(`trap : INT TERM; ${editor} "$1"`))
       : sh(`${editor} "$1"`);
-  const code = await (lend ? lend(edit) : edit());
+  const code = await (host.name !== 'shell' && host.lend ? host.lend(edit) : edit());
   if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
   if (code === 0) return;
   throw new MokvError('CANCELLED', `the editor exited with code ${code}; nothing was changed`, {

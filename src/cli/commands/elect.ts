@@ -91,7 +91,8 @@ function parseCandidate(run: Run<typeof flags>, given: Candidate): Candidate {
     return given;
   }
   if (run.options.observe) throw new MokvError('USAGE', '--observe cannot run a program');
-  if (run.clients) throw new MokvError('USAGE', 'elect cannot run a program inside the REPL');
+  if (run.host.name !== 'shell')
+    throw new MokvError('USAGE', 'elect cannot run a program inside the REPL');
   if (afterDashes === words.length) return given;
   if (afterDashes === words.length + 1) return { value: undefined, words: [value, ...words] };
   throw new MokvError('USAGE', 'too many arguments', { hint });

@@ -37,7 +37,8 @@ export const command = defineCommand({
     const selection = parseKeySelection(keys, run.options);
     const exists = await (selection ? anyExists(run, selection) : allExist(run, keys));
     // The REPL does not show exit codes.
-    if (run.clients && run.stdout.isTTY) await write(run.stderr, exists ? 'yes\n' : 'no\n');
+    if (run.host.name !== 'shell' && run.stdout.isTTY)
+      await write(run.stderr, exists ? 'yes\n' : 'no\n');
     if (!exists) throw new ReportedExit(3);
   },
 });

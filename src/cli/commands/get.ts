@@ -55,9 +55,12 @@ JSON output includes rev, the revision to pass to 'mokv set --if-rev'.`,
   flags,
   formats: recordFormats,
   schema: ({ keyValueSchema, rawKeyShape }) => keyValueSchema.extend(rawKeyShape),
-  traits: {
-    isPaged: true,
-    transaction: { operations: ({ operands }) => operands.map((key) => ({ type: 'get', key })) },
+  traits: { isPaged: true },
+  transaction: {
+    operations: (run, keys: string[]) => {
+      parseKeySelection(keys, run.options);
+      return keys.map((key) => ({ type: 'get', key }));
+    },
   },
   action: (run, keys: string[]) => {
     const selection = parseKeySelection(keys, run.options);

@@ -1,3 +1,4 @@
+import type { Increment } from '../../client/kv-api.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument } from '../framework/arguments/flags.ts';
@@ -23,24 +24,20 @@ current value or the result is not a 64-bit integer.`,
       rev: revisionSchema,
       created: z.boolean().describe('whether the key was created'),
     }),
-  traits: {
-    transaction: {
-      operations: ({ operands: [key = '', by, ...excess] }) =>
-        excess.length > 0
-          ? []
-          : [{ type: 'increment', key: checkKey(key), by: parseIncrement(by) }],
-    },
-  },
+  transaction: { operations: (_, key: string, by?: string) => [toOperation(key, by)] },
   action: incr,
 });
+
+function toOperation(key: string, number: string | undefined): Increment {
+  return { type: 'increment', key: checkKey(key), by: parseIncrement(number) };
+}
 
 async function incr(
   run: Run<typeof requestIdFlag>,
   key: string,
   number: string | undefined,
 ): Promise<void> {
-  checkKey(key);
-  const by = parseIncrement(number);
+  const { by } = toOperation(key, number);
   const { counter, revision, created } = await withClient(run, (client, call) =>
     client.increment(key, by, { ...call, requestId: run.options.requestId }),
   );

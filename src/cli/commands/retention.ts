@@ -1,11 +1,14 @@
 import { singleKeyRange, underPrefix } from '../../client/keys/key-range.ts';
+import { hasKey } from '../../client/keys/read-keys.ts';
 import type { RetentionRule } from '../../client/keys/retention-client.ts';
+import type { KeyRange } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
 import { count, formatBytes, formatTtl } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { asFolder } from '../../terminal/key-path.ts';
 import {
   type ConfirmOptions,
   confirm,
@@ -14,10 +17,11 @@ import {
 } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag, numberUpTo, parseTtl } from '../framework/arguments/flags.ts';
+import { requireAllFlag } from '../framework/arguments/key-selection.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../framework/command-context.ts';
 import { listFormats, printListing, printNote, printResult } from '../framework/output/output.ts';
 import type { SchemaParts } from '../framework/output/schema-parts.ts';
-import { checkSafety, isLiteral, warnOrRefuse } from '../framework/safety.ts';
+import { checkSafety, isLiteral } from '../framework/safety.ts';
 
 const prefixArgument = argument('<prefix>', "key prefix; '' for all keys");
 
@@ -34,7 +38,11 @@ const setFlags = [
   ),
 ];
 
-const purgeFlags = [flag('--prefix <prefix>', 'purge all keys with this prefix'), ...confirmFlags];
+const purgeFlags = [
+  flag('--prefix <prefix>', 'purge all keys with this prefix'),
+  flag('--all', 'purge all keys in the cluster'),
+  ...confirmFlags,
+];
 
 export const command: GroupDeclaration = {
   sentence: 'Manage per-prefix rules for retaining previous versions of keys.',
@@ -118,18 +126,7 @@ function ruleSchema({ z, unixMs }: SchemaParts) {
 
 async function set(run: Run<typeof setFlags>, prefix: string): Promise<void> {
   const { versions, deletedFor: deletedMs } = run.options;
-  // Reject a trailing *. Prefixes are literal, so a rule for "config/*" would retain nothing, and the user would not
-  // notice until they needed an old version.
-  if (prefix.endsWith('*')) {
-    throw new MokvError(
-      'USAGE',
-      `${quoted(prefix)} looks like a pattern, but retention rules match a literal prefix`,
-      {
-        hint: 'omit the *',
-      },
-    );
-  }
-  await checkSafety(run, wildcardRisk(run, prefix));
+  await checkName(run, prefix, underPrefix(prefix));
   await withClient(run, (client, call) =>
     client.retention.set(prefix, { versions, deletedMs }, call),
   );
@@ -139,16 +136,24 @@ async function set(run: Run<typeof setFlags>, prefix: string): Promise<void> {
   });
 }
 
-function wildcardRisk(run: Run, text: string): Risk | undefined {
-  if (!text.includes('*') || isLiteral(run)) return undefined;
-  const message = `the * in ${quoted(text)} is a literal character, not a wildcard`;
-  return { check: 'literal-wildcard', message, hint: 'if you mean it, put -- after the flags' };
-}
-
-function folderRisk(run: Run, key: string | undefined): Risk | undefined {
-  if (!key?.endsWith('/') || isLiteral(run)) return undefined;
-  const hint = 'use --prefix to purge them, or put -- before the key if you mean it';
-  return { check: 'folder-as-key', message: `this does not purge ${keysText(key)}`, hint };
+/** Refuses a pattern, or a folder in place of a key, unless a key has that literal name. */
+async function checkName(run: Run, name: string, range: KeyRange): Promise<void> {
+  const isKey = range.start !== undefined;
+  if (isLiteral(run) || !(isKey || name.includes('*'))) return;
+  const exists = async (keys: KeyRange): Promise<boolean> =>
+    (await orFailure(withClient(run, (client, call) => hasKey(client, keys, call)))) === true;
+  if (await exists(range)) return;
+  const intent = 'if you mean it, put -- after the flags';
+  if (name.includes('*')) {
+    const message = `the * in ${quoted(name)} is a literal character, not a wildcard`;
+    const hint = `use the prefix before the *; ${intent}`;
+    await checkSafety(run, { check: 'literal-wildcard', message, hint });
+  } else if (name.endsWith('/') || (await exists({ prefix: `${name}/` }))) {
+    // The keys of a folder may be deleted, but still have versions.
+    const message = `this would not purge ${keysText(asFolder(name))}`;
+    const hint = `use --prefix to purge them; ${intent}`;
+    await checkSafety(run, { check: 'folder-as-key', message, hint });
+  }
 }
 
 async function list(run: Run): Promise<void> {
@@ -197,16 +202,18 @@ async function remove(run: Run<ConfirmOptions>, prefix: string): Promise<void> {
 }
 
 async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Promise<void> {
-  const { prefix } = run.options;
-  if ((key === undefined) === (prefix === undefined)) {
-    throw new MokvError('USAGE', 'specify either a key or --prefix');
+  const { all, prefix = all ? '' : undefined } = run.options;
+  if ((key === undefined) === (prefix === undefined) || (all && prefix)) {
+    throw new MokvError('USAGE', 'specify one of a key, --prefix and --all');
   }
+  if (key === undefined)
+    requireAllFlag(run.options, { range: underPrefix(prefix ?? ''), matching: {} });
   const [range, subject] =
     key === undefined
       ? [underPrefix(prefix ?? ''), keysText(prefix ?? '')]
       : [singleKeyRange(checkKey(key)), quoted(key)];
   requireConfirmable(run, 'purging');
-  warnOrRefuse(run, wildcardRisk(run, key ?? prefix ?? ''), folderRisk(run, key));
+  await checkName(run, key ?? prefix ?? '', range);
   await confirm(
     run,
     `Erase all previous values of ${subject}, and compact the history of all keys up to the last erased value?`,

@@ -23,8 +23,8 @@ it('/dev/null is not accepted as a value', async () => {
   expect(context.stderr.text).toContain('missing value for key "a"');
 });
 
-it('an empty pipe is accepted as a value, with a warning unless it is allowed', async () => {
-  expect((await cluster.run('set a', { stdin: '' })).stderr).toContain('[empty-input]');
+it('an empty pipe is accepted as the value of a new key', async () => {
+  expect((await cluster.run('set a', { stdin: '' })).stderr).toBe('');
   expect((await cluster.run('set b - --allow-empty', { stdin: '' })).stderr).toBe('');
   expect((await cluster.run(['set', 'c=d', ''])).stderr).toBe('');
   expect((await cluster.run('set e=f', { stdin: 'g' })).stderr).toBe('');

@@ -3,7 +3,6 @@ import type { Condition, SetResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey, checkText } from '../../shared/keys/check-key.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
 import { advice, type Hint, mokvCommand, sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -14,21 +13,20 @@ import {
   parseTtl,
   parseWholeNumber,
 } from '../framework/arguments/flags.ts';
-import { type InputContext, readValue, valueArgument } from '../framework/arguments/read-input.ts';
-import { hasFlag, valuesOf, type Words } from '../framework/arguments/split-words.ts';
+import { isInline, readValue, valueArgument } from '../framework/arguments/read-input.ts';
+import type { Words } from '../framework/arguments/split-words.ts';
 import {
   ifRevFlag,
   noteFlag,
-  parseOperationTtl,
   requestIdFlag,
   revisionCondition,
 } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
+import { setUnlessErasing } from '../framework/empty-values.ts';
 import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { formatWriteResult, isJson, printNote, printResult } from '../framework/output/output.ts';
 import { printValue } from '../framework/output/value-output.ts';
-import { checkSafety, isLiteral } from '../framework/safety.ts';
-import type { KeyOperation } from '../framework/traits.ts';
+import { isLiteral, warnOrRefuse } from '../framework/safety.ts';
 
 const flags = [
   flag('--base64', 'decode the value from Base64'),
@@ -38,7 +36,7 @@ const flags = [
   flag('--if-absent', 'write only if the key does not exist').conflicts(['ifRev', 'ifValue']),
   ifRevFlag,
   flag('--if-value <value>', 'write only if the key has this value').conflicts('ifRev'),
-  flag('--allow-empty', 'accept an empty value from stdin or a file without a warning'),
+  flag('--allow-empty', 'let empty stdin or an empty file erase the value'),
   flag('--prev', 'print the previous value, byte for byte'),
   requestIdFlag,
   noteFlag,
@@ -70,57 +68,55 @@ export const command = defineCommand({
         .optional()
         .describe('previous value and metadata (with --prev)'),
     }),
-  traits: { excessHint, transaction: { flags: ['--ttl', '--keep-ttl'], operations } },
+  traits: { excessHint },
+  transaction: {
+    flags: ['--base64', '--ttl', '--keep-ttl', '--lease', '--allow-empty'],
+    operations: async (run, key: string, typed?: string) => [await toOperation(run, key, typed)],
+  },
   action: set,
 });
 
-async function set(run: Run<typeof flags>, key: string, typed: string | undefined): Promise<void> {
+type SetRun = Run<typeof flags>;
+
+async function set(run: SetRun, key: string, typed: string | undefined): Promise<void> {
+  const operation = await toOperation(run, key, typed);
+  const result = await withClient(run, (client, call) => setUnlessErasing(client, operation, call));
+  await print(run, key, result);
+}
+
+async function toOperation(run: SetRun, key: string, typed: string | undefined) {
   const { options } = run;
   checkKey(key);
   if (typed === undefined && isAssignment(key) && run.stdin.isTTY) throw noValueError(run, key);
-  const value = await readValue(run, {
-    argument: typed,
-    isLiteral: Boolean(run.parsed?.literals?.length),
-    isBase64: options.base64 ?? false,
-  });
-  const isEmptyInput = typed === undefined && value.length === 0;
+  const hasLiterals = Boolean(run.parsed?.literals?.length);
+  const input = { argument: typed, isLiteral: hasLiterals, isBase64: options.base64 ?? false };
+  const value = await readValue(run, input);
+  // In `get KEY | FILTER | set KEY`, a failing filter looks like an empty value. So does `echo "$UNSET"`.
+  const isBlank = value.length <= 2 && /^(\r?\n)?$/.test(Buffer.from(value).toString());
+  const ifEmpty = isBlank && !options.allowEmpty && !isInline(input);
   // Reject empty stdin if the user probably forgot the value: the key looks like `name=value`, stdin is a device such
   // as /dev/null, or this is the REPL, where an earlier command may have consumed stdin.
-  const isUnintended = isAssignment(key) || isDevice(run.stdin) || run.clients !== undefined;
-  if (isEmptyInput && isUnintended && !options.allowEmpty) throw noValueError(run, key);
-  const empty = value.length === 0 ? emptyInputRisk(run, key, typed) : undefined;
-  await checkSafety(run, empty, await spellingRisk(run, key, typed));
-  const setOptions = {
+  if (ifEmpty && typed === undefined && value.length === 0) {
+    if (isAssignment(key) || isDevice(run.stdin) || run.host.name !== 'shell')
+      throw noValueError(run, key);
+  }
+  if (!isLiteral(run) && isAssignment(key) && isAssignment(typed ?? '')) {
+    const hint = "use 'mokv batch' to set multiple keys, or put -- before the key if you mean it";
+    const message = `this sets a single key named ${quoted(key)}`;
+    warnOrRefuse(run, { check: 'assignment', message, hint });
+  }
+  return {
+    type: 'set',
+    key,
+    value,
+    ifEmpty,
     ttlMs: options.ttl,
     keepTtl: options.keepTtl,
     returnPrevious: options.prev,
     leaseId: options.lease,
     condition: buildCondition(options),
     requestId: options.requestId,
-  };
-  const result = await withClient(run, (client, call) =>
-    client.set(key, value, { ...call, ...setOptions }),
-  );
-  await print(run, key, result);
-}
-
-/** In `get KEY | FILTER | set KEY`, a failing filter looks like an empty value. */
-function emptyInputRisk(run: Run<typeof flags>, key: string, typed = '-'): Risk | undefined {
-  if (run.options.allowEmpty || !/^(-$|@)/.test(typed)) return undefined;
-  return {
-    check: 'empty-input',
-    message: `${typed === '-' ? 'stdin' : quoted(typed.slice(1))} is empty, so this sets ${quoted(key)} to an empty value`,
-    hint: 'pass --allow-empty if you mean it',
-  };
-}
-
-async function spellingRisk(run: Run, key: string, typed = ''): Promise<Risk | undefined> {
-  if (isLiteral(run)) return undefined;
-  if (isAssignment(key) && isAssignment(typed)) {
-    const hint = "use 'mokv batch' to set multiple keys, or put -- before the key if you mean it";
-    return { check: 'assignment', message: `this sets a single key named ${quoted(key)}`, hint };
-  }
-  return undefined;
+  } as const;
 }
 
 /** Whether the text looks like `name=value`, excluding Base64 padding and URL query strings. */
@@ -130,7 +126,7 @@ function isAssignment(text: string): boolean {
 
 /**
  * Whether stdin is a character device, such as the /dev/null provided by cron, CI and `ssh -n`. Empty input from a
- * device suggests a forgotten value, whereas an empty pipe or file is assumed to be intentional.
+ * device suggests a forgotten value, even for a new key.
  */
 function isDevice(stdin: CommandContext['stdin']): boolean {
   return 'fd' in stdin && typeof stdin.fd === 'number' && fstatSync(stdin.fd).isCharacterDevice();
@@ -190,19 +186,4 @@ function excessHint(given: Words): Hint {
   // the shell has stripped its double quotes.
   const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
   return advice`put the value in quotes, as in: ${suggest(given, key, value)}`;
-}
-
-async function operations(words: Words, input: InputContext): Promise<KeyOperation[]> {
-  const text = valuesOf(words, '--ttl').at(-1);
-  const ttlMs = text === undefined ? undefined : parseOperationTtl(text);
-  const [key = '', typed] = words.operands;
-  const hasLiterals = words.literals !== undefined;
-  // `-` (read from stdin) is not supported, because all REPL commands share one stdin.
-  if (words.operands.length !== 2 || (typed === '-' && !hasLiterals)) return [];
-  const value = await readValue(input, {
-    argument: typed,
-    isLiteral: hasLiterals,
-    isBase64: false,
-  });
-  return [{ type: 'set', key, value, ttlMs, keepTtl: hasFlag(words, '--keep-ttl') }];
 }

@@ -2,25 +2,26 @@ import type { CallOptions, Item } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure } from '../../shared/failures.ts';
+import { checkKey } from '../../shared/keys/check-key.ts';
 import { advice, sh } from '../../shared/text/hint.ts';
 import { count, formatTtl } from '../../shared/text/quantity.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { folderHint } from '../advice/folder-hint.ts';
+import { allowPartialFlag } from '../advice/restricted-reads.ts';
 import { confirmFlags, requireConfirmable } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
-import { argument, flag, parseTtl } from '../framework/arguments/flags.ts';
+import { argument, flag, type OptionsOf, parseTtl } from '../framework/arguments/flags.ts';
 import {
   emptySelectionError,
   keysNotFound,
   parseKeySelection,
+  requireAllFlag,
   type Selection,
   selectionFlags,
 } from '../framework/arguments/key-selection.ts';
-import { valuesOf, type Words } from '../framework/arguments/split-words.ts';
 import {
   ifRevFlag,
   noteFlag,
-  parseOperationTtl,
   requestIdFlag,
   revisionCondition,
 } from '../framework/arguments/write-options.ts';
@@ -32,18 +33,19 @@ import {
   printResult,
 } from '../framework/output/output.ts';
 import { warnOrRefuse } from '../framework/safety.ts';
-import type { KeyOperation } from '../framework/traits.ts';
 import { changeSelected } from './shared/keys/change-selected.ts';
 import { RecordPrinter } from './shared/keys/record-printer.ts';
 
 const flags = [
   ...selectionFlags('select all keys with this prefix'),
+  flag('--all', 'select all keys in the cluster').conflicts('prefix'),
   flag(
     '--set <duration>',
     'set the TTL, e.g. 30s or 7d; a lease can still expire the key sooner',
     parseTtl,
   ),
   flag('--clear', 'remove the TTL and detach the key from its lease').conflicts('set'),
+  allowPartialFlag,
   ifRevFlag,
   requestIdFlag,
   ...confirmFlags,
@@ -75,25 +77,26 @@ export const command = defineCommand({
       expires_at_ms: unixMs.optional(),
       lease_id: z.string().optional().describe('lease that the key is attached to'),
     }),
-  traits: ({ set, clear }) => ({
-    changesData: Boolean(set || clear),
-    isPaged: true,
-    transaction: { flags: ['--set', '--clear'], operations },
-  }),
+  traits: ({ set, clear }) => ({ changesData: Boolean(set || clear), isPaged: true }),
+  transaction: {
+    flags: ['--set', '--clear'],
+    operations: ({ options }, key: string = '') => {
+      const ttlMs = newTtl(options);
+      return ttlMs === undefined ? [] : [{ type: 'touch', key: checkKey(key), ttlMs }];
+    },
+  },
   action: ttl,
 });
 
-function operations(words: Words): KeyOperation[] {
-  const text = valuesOf(words, '--set').at(-1);
-  const ttlMs = text === undefined ? 0 : parseOperationTtl(text);
-  const isChange = words.operands.length === 1 && words.flags.length > 0;
-  return isChange ? words.operands.map((key) => ({ type: 'touch', key, ttlMs })) : [];
+function newTtl({ set, clear }: OptionsOf<typeof flags>): number | undefined {
+  return clear ? 0 : set;
 }
 
 async function ttl(run: Run<typeof flags>, key: string | undefined): Promise<void> {
   const { options } = run;
-  const selection = parseKeySelection(key === undefined ? [] : [key], options);
-  const ttlMs = options.clear ? 0 : options.set;
+  const match = options.match ?? (options.all ? '*' : undefined);
+  const selection = parseKeySelection(key === undefined ? [] : [key], { ...options, match });
+  const ttlMs = newTtl(options);
   if (selection === undefined) {
     return ttlMs === undefined ? show(run, key ?? '') : change(run, key ?? '', ttlMs);
   }
@@ -134,11 +137,7 @@ async function changeAll(
   selection: Selection,
   ttlMs: number,
 ): Promise<void> {
-  if (selection.range.prefix === undefined && selection.matching.match === undefined) {
-    throw new MokvError('USAGE', 'the prefix is empty and would match every key', {
-      hint: "use --match '*' to change all keys",
-    });
-  }
+  requireAllFlag(run.options, selection);
   requireConfirmable(run, 'changing the TTL of multiple keys');
   const expiry = ttlMs === 0 ? 'never expire' : `expire in ${formatTtl(ttlMs)}`;
   const { changed, revision } = await changeSelected(run, {

@@ -1,4 +1,3 @@
-import { describeKeyRange } from '../../client/keys/key-range.ts';
 import type { AnyTransaction, TxnResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
@@ -9,6 +8,7 @@ import { argument } from '../framework/arguments/flags.ts';
 import { readDocument } from '../framework/arguments/read-input.ts';
 import { noteFlag, requestIdFlag } from '../framework/arguments/write-options.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
+import { txnUnlessErasing } from '../framework/empty-values.ts';
 import {
   formatResultLine,
   missingKeyNote,
@@ -23,7 +23,9 @@ import {
   write,
 } from '../framework/output/output.ts';
 import { checkSafety } from '../framework/safety.ts';
-import { txnWithMarkers } from './shared/keys/marker-keys.ts';
+import { checkDeletes, ifExistsFlag } from './shared/keys/key-operations.ts';
+
+const flags = [ifExistsFlag, requestIdFlag, noteFlag];
 
 export const command = defineCommand({
   sentence: 'Run an atomic compare/then/else transaction.',
@@ -46,7 +48,7 @@ export const command = defineCommand({
     - {op: get, key: cfg/a}
 Use value_b64 for binary values.`,
   arguments: [argument('[file]', 'YAML or JSON file; reads stdin if omitted or -')],
-  flags: [requestIdFlag, noteFlag],
+  flags,
   schema: ({ z, operationResultShape, revisionSchema }) =>
     z.object({
       succeeded: z.boolean().describe('whether all comparisons succeeded'),
@@ -59,13 +61,18 @@ Use value_b64 for binary values.`,
   action: txn,
 });
 
-async function txn(run: Run<typeof requestIdFlag>, file: string | undefined): Promise<void> {
+async function txn(run: Run<typeof flags>, file: string | undefined): Promise<void> {
   const transaction = await readTransaction(run, file);
   checkSize(transaction);
   const { requestId } = run.options;
-  const result = await withClient(run, (client, call) =>
-    txnWithMarkers(client, transaction, { ...call, requestId }),
-  );
+  const result = await withClient(run, async (client, call) => {
+    // Other names are not checked: a comparison may rule out their branch, or a retry may find them deleted.
+    const suspects = [...transaction.success, ...transaction.failure].filter((one) =>
+      /\/$|\*/.test('key' in one ? one.key : (one.range.prefix ?? '')),
+    );
+    await checkDeletes(run, client, suspects, call);
+    return txnUnlessErasing(client, transaction, { ...call, requestId });
+  });
   await print(run, transaction, result);
   await warnAboutNoOps(run, transaction, result);
   if (result.succeeded) return;
@@ -89,12 +96,6 @@ async function warnAboutNoOps(
     const result = results[index];
     if (operation.type === 'touch' && result?.type === 'failure')
       await printNote(run, `no TTL was changed: ${result.error.message}`);
-    const isPattern = operation.type === 'deleteRange' && operation.range.prefix?.includes('*');
-    if (isPattern && result?.type === 'deleteRange' && result.deleted === 0)
-      await printNote(
-        run,
-        `no keys to delete ${describeKeyRange(operation.range)}: * is not a wildcard`,
-      );
   }
 }
 

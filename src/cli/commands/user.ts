@@ -148,7 +148,7 @@ async function setPassword(run: Run<typeof passwdFlags>, name: string): Promise<
 
 /** Reads a new password from the terminal with echo disabled, or from stdin if it is piped. */
 async function readPassword(context: CommandContext, user: string): Promise<string> {
-  if (context.clients !== undefined) {
+  if (context.host.name !== 'shell') {
     throw new MokvError('USAGE', 'cannot hide password input in the REPL', {
       hint: advice`run '${sh`mokv user passwd ${user}`}' outside the REPL`,
     });

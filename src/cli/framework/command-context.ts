@@ -14,7 +14,7 @@ import type { Environment } from './environment.ts';
 import type { CommandKind, ExitCode } from './exit-codes.ts';
 import type { ExpiryWarnings } from './expiry-warnings.ts';
 import type { SchemaParts } from './output/schema-parts.ts';
-import type { Traits, TraitsOf } from './traits.ts';
+import type { KeyOperation, Traits, TraitsOf } from './traits.ts';
 
 export type OutputStream = Writable & {
   readonly isTTY?: boolean;
@@ -38,6 +38,7 @@ export interface CommandContext {
   readonly commands: readonly CommandEntry[];
   /** The commands that only the REPL offers. */
   readonly folderCommands: readonly CommandEntry[];
+  readonly host: Host;
   readonly environment: Environment;
   readonly stdin: Readable & { readonly isTTY?: boolean };
   /** For data only. Diagnostics go to stderr. */
@@ -46,16 +47,10 @@ export interface CommandContext {
   readonly stderr: OutputStream;
   /** Aborted by the first SIGINT, SIGTERM or SIGHUP, with the name of the signal as its reason. */
   readonly signal: AbortSignal;
-  /** Clients that stay open between commands. Set only in the REPL and the dashboard. */
+  /** Clients that stay open between commands. Without them, each use opens a client and closes it. */
   readonly clients?: ClientPool;
   /** Set while a command that connects to a cluster runs. */
   readonly expiry?: ExpiryWarnings;
-  /** Prompts the user. Set only in the dashboard, which owns the terminal. */
-  readonly ask?: (question: string) => Promise<string>;
-  /** Receives errors, warnings and results as data. Set only in the dashboard, which builds its dialogs from them. */
-  readonly onReport?: (report: CommandReport) => void;
-  /** Frees the terminal while `work` runs an editor. Set only in the REPL and the dashboard. */
-  readonly lend?: ((work: () => Promise<number>) => Promise<number>) | undefined;
   /** The REPL's current folder. Set only when key arguments are resolved relative to it. */
   readonly folder?: CurrentFolder | undefined;
   /** Set for a command that was read from a file or a pipe. Its errors name this line, and never repeat it. */
@@ -64,6 +59,35 @@ export interface CommandContext {
   readonly resolvedKeys?: string[];
   /** Set only when `top` is launched by another command. */
   readonly dashboardHost?: DashboardHost;
+}
+
+/** What runs the command: a shell, in a process of its own, or a session that runs many. */
+export type Host =
+  | { readonly name: 'shell' }
+  | ({ readonly name: 'repl' } & SessionHost)
+  | ({ readonly name: 'dashboard' } & SessionHost & Dialogs);
+
+interface SessionHost {
+  /** True if a person has typed the command, false in a script. */
+  readonly isTyped: boolean;
+  /** Frees the terminal while `work` runs an editor. Undefined in scripts and pipelines. */
+  readonly lend: ((work: () => Promise<number>) => Promise<number>) | undefined;
+}
+
+/** The dashboard owns the terminal, and builds its dialogs from these calls. */
+export interface Dialogs {
+  readonly ask: (question: string) => Promise<string>;
+  readonly onReport: (report: CommandReport) => void;
+}
+
+/** Whether a person has typed the command in the REPL or the dashboard. */
+export function isTyped({ host }: Pick<CommandContext, 'host'>): boolean {
+  return host.name !== 'shell' && host.isTyped;
+}
+
+/** Passes an error, a warning or a result to the dashboard as data. */
+export function reportToHost({ host }: CommandContext, report: CommandReport): void {
+  if (host.name === 'dashboard') host.onReport(report);
 }
 
 /** A command line, which may be invalid or name no command. See parse-command.ts. */
@@ -94,8 +118,6 @@ export interface CurrentFolder {
   readonly prefix: string;
   /** The folder before the last `cd`. Undefined if there has been no `cd` or that folder is unknown. */
   readonly previous: string | undefined;
-  /** True for interactive input, false in a script. */
-  readonly isTyped: boolean;
   /** True after a script continues past a failed `cd`, so `prefix` is not the folder that the script expects. */
   readonly isUnknown?: boolean;
   change(prefix: string): void;
@@ -194,16 +216,32 @@ export interface Declaration {
   readonly traits?: TraitsOf<Record<string, unknown>>;
   /** Throws if the arguments, as typed, are not safe in the REPL's current folder. */
   readonly checkPaths?: (run: LocalRun, ...values: unknown[]) => void;
+  readonly transaction?: TransactionForm<LocalRun, unknown>;
   /** Runs the command with its positional arguments. Throws on failure. */
   readonly action: (run: LocalRun, ...values: unknown[]) => Promise<void>;
 }
 
+/** Allows a command between the REPL's `multi` and `exec`. */
+interface TransactionForm<Context, Value> {
+  /** The long names of the flags that a transaction supports. */
+  readonly flags?: readonly string[];
+  /** Runs the command's checks and returns its operations, or none if a transaction does not support the call. */
+  readonly operations: (
+    run: Context,
+    ...values: Value[]
+  ) => readonly KeyOperation[] | Promise<readonly KeyOperation[]>;
+}
+
 interface Definition<Flags, Connection>
-  extends Omit<Declaration, 'flags' | 'connection' | 'traits' | 'checkPaths' | 'action'> {
+  extends Omit<
+    Declaration,
+    'flags' | 'connection' | 'traits' | 'checkPaths' | 'transaction' | 'action'
+  > {
   readonly flags?: Flags;
   readonly connection?: Connection;
   readonly traits?: TraitsOf<NoInfer<OptionsOf<Flags>>>;
   readonly checkPaths?: (run: NoInfer<LocalRun<Flags>>, ...values: never[]) => void;
+  readonly transaction?: TransactionForm<NoInfer<Run<Flags>>, never>;
   readonly action: (
     run: NoInfer<[Connection] extends ['none'] ? LocalRun<Flags> : Run<Flags>>,
     ...values: never[]

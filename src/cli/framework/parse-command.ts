@@ -155,9 +155,6 @@ function findMisusedFlag(words: Words): string | undefined {
   return hasUrl ? 'an endpoint must be host:port, not a URL' : undefined;
 }
 
-/** Flags that take free text. If the value is the name of another flag, the user most likely omitted the real value. */
-const textFlags: readonly unknown[] = ['--note', '--prefix', '--request-id', '--read', '--write'];
-
 /** Without one of these, a command would change data that the user told it to leave. */
 const conditionFlags = ['--dry-run', '--if-absent', '--if-rev', '--if-value'];
 
@@ -170,11 +167,14 @@ function findSwallowedFlag(
 ): Risk | undefined {
   for (const { option, value = '' } of flags) {
     const [next = ''] = value.split('=');
-    if (!textFlags.includes(option.long) || !options.some(({ long }) => long === next)) continue;
+    if (!/^-\S+$/.test(next)) continue;
+    const { flags: swallowed, unknown } = splitWords(options, [value]);
+    if (!isHelpRequest({ flags: [], unknown }) && (swallowed.length === 0 || unknown.length > 0))
+      continue;
     // Commander does not report whether the value was a separate word.
-    const word = typed.find(
-      (one, at) => [option.short, option.long].includes(one) && typed[at + 1] === value,
-    );
+    const isFlagWord = (one: string): boolean =>
+      one === option.long || (/^-\w+$/.test(one) && `-${one.at(-1)}` === option.short);
+    const word = typed.find((one, at) => isFlagWord(one) && typed[at + 1] === value);
     if (word === undefined) continue;
     const isCondition = changesData && conditionFlags.includes(next);
     return {

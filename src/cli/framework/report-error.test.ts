@@ -24,7 +24,14 @@ it.each([
   const [show, onReport] = [vi.fn(), vi.fn()];
   const stderr = Object.assign(new PassThrough(), { show });
   const dashboardHost = { type, welcome: [], control: vi.fn() };
-  await reportError(error, { ...commandContext([]), stderr, dashboardHost, onReport });
+  const host = {
+    name: 'dashboard',
+    isTyped: true,
+    lend: undefined,
+    ask: vi.fn(),
+    onReport,
+  } as const;
+  await reportError(error, { ...commandContext([]), stderr, dashboardHost, host });
   expect(show).toHaveBeenCalledWith([
     plain('mokv: it failed', 'bad'),
     plain(`hint: ${hint}`, 'dim'),

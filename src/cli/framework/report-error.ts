@@ -6,6 +6,7 @@ import { redactSecrets } from '../../shared/text/secret-text.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import type { CommandContext, ParsedCommand } from './command-context.ts';
+import { reportToHost } from './command-context.ts';
 import type { Environment } from './environment.ts';
 import { type CommandKind, exitCodeOf } from './exit-codes.ts';
 import { formatStderrMessage, write } from './output/output.ts';
@@ -25,12 +26,12 @@ export async function reportError(
   context: CommandContext,
   report: Report = reportFor(undefined),
 ): Promise<number> {
-  const { stderr, environment, dashboardHost, onReport, scriptLine } = context;
+  const { stderr, environment, dashboardHost, scriptLine } = context;
   let shown = dashboardHost?.type === 'dev' ? withDevHint(error) : error;
   if (scriptLine && error instanceof MokvError && error.code === 'USAGE')
     shown = wrapError(error, { message: `line ${scriptLine}: ${error.message}` });
   const { text, exit, hasHint } = errorReport(shown, environment, report);
-  onReport?.({ type: 'error', message: redactSecrets(asMokvError(error).message) });
+  reportToHost(context, { type: 'error', message: redactSecrets(asMokvError(error).message) });
   if (stderr.show === undefined || report.json) await write(stderr, text);
   else {
     const lines = text.trimEnd().split('\n');

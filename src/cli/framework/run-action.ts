@@ -13,7 +13,7 @@ import {
 import { type Environment, isStrict, type VariableKey, variableNames } from './environment.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
 import { formatStderrMessage, isJson, outputFormats, writeRaw } from './output/output.ts';
-import { checkSafety } from './safety.ts';
+import { warnOrRefuse } from './safety.ts';
 
 /** Runs the action of a command line, or prints the help that it asks for. */
 export async function runAction(context: CommandContext, parsed: ParsedCommand): Promise<void> {
@@ -25,7 +25,7 @@ export async function runAction(context: CommandContext, parsed: ParsedCommand):
   const { options } = run;
   // Reject an invalid MOKV_STRICT now, and not on the day that a check fails.
   isStrict(run.environment);
-  await checkSafety(run, parsed.risk);
+  warnOrRefuse(run, parsed.risk);
   using _ = command.getOptionValue('allowReadableFiles') ? allowReadableFiles() : undefined;
   const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
   if (declaration.connection === 'none') return await act();

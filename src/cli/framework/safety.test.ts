@@ -1,11 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 
 const node = nodeForEachTest();
 const terminal = (typed: string) => ({ typed, isStderrTty: true });
 const keys = async () => (await node.run('list')).stdout;
 
-describe('a call that may have been meant', () => {
+describe('a harmless call', () => {
   const line = 'set a=1 b=2';
   const warning = /^mokv: this sets a single key named "a=1" \[assignment\]\nhint: .*\n/;
 
@@ -20,40 +20,6 @@ describe('a call that may have been meant', () => {
     const { exit, stderr } = await node.run(line, terminal('n\n'));
     expect([exit, await keys()]).toEqual([0, 'a=1\n']);
     expect(stderr).toMatch(new RegExp(`${warning.source}$`));
-  });
-
-  it.each([
-    ['set a @/dev/null', 'empty-input'],
-    ['set a {user:42}', 'lost-quotes'],
-    ['set a 2 -m --json', 'flag-as-value'],
-    ['delete a -m --json', 'flag-as-value'],
-    ['copy a b/', 'folder-as-key'],
-    ['rename a b/', 'folder-as-key'],
-    ['retention set a*/ --versions 2', 'literal-wildcard'],
-    [['repl', '-c', 'set a=1 b=2'], 'assignment'],
-    [['repl', '-c', 'cd; set job& 1'], 'shell-syntax'],
-  ])('adds no question to "%s" at a terminal', async (words, check) => {
-    await node.kv.set('a', '1');
-    const { exit, stderr } = await node.run(words, terminal('n\n'));
-    expect([exit, stderr]).toEqual([0, expect.stringContaining(`[${check}]`)]);
-    expect(stderr).not.toContain('[y/N]');
-  });
-
-  it('is confirmed by `edit`, which needs a person anyway', async () => {
-    await node.kv.set('a/b', '1');
-    const { exit, stderr } = await node.run('edit a/', terminal('n\n'));
-    expect([exit, stderr]).toEqual([
-      9,
-      expect.stringContaining(`, cluster ${node.kv.clusterId}\nContinue? [y/N] `),
-    ]);
-  });
-
-  it.each(['', ' -q'])("is reported before the command's own question%s", async (flag) => {
-    const { exit, stderr } = await node.run(`retention purge a/${flag}`, terminal('n\n'));
-    expect(exit).toBe(9);
-    expect(stderr).toMatch(
-      /\[folder-as-key\]\nhint: .*\nTarget: .*\nErase [^?]*\? \[y\/N\] [^?]*$/,
-    );
   });
 
   it.each([
@@ -80,46 +46,91 @@ describe('a call that may have been meant', () => {
   });
 });
 
-describe.each(['set -q config', 'set -q config -', 'set -q config @/dev/null'])(
-  'an empty value in "%s"',
-  (line) => {
-    const erase = async (flags: string) => {
-      await node.run('set config 1');
-      const { exit, stderr } = await node.run(`${line}${flags}`);
-      return [exit, stderr.includes('[empty-input]'), (await node.run('get config')).stdout];
-    };
+describe('a harmful call', () => {
+  const stored = async () => (await node.run('list --values')).stdout;
+  const before = 'a\t1\ntmp/a\t1\n';
+  beforeEach(() => Promise.all(['a', 'tmp/a'].map((key) => node.kv.set(key, '1'))));
 
-    it('is stored with a warning despite -q', async () => {
-      expect(await erase('')).toEqual([0, true, '']);
-    });
+  it.each([
+    ['set a @/dev/null', 'empty-input', 'set a @/dev/null --allow-empty'],
+    ['set a @/dev/null --if-value 1', 'empty-input', 'set a @/dev/null --if-value 1 --allow-empty'],
+    ['set a 2 -m --ttl=1h', 'flag-as-value', 'set a 2 --note=--ttl=1h'],
+    ['set a 2 --if-value --prev', 'flag-as-value', 'set a 2 --if-value 1 --prev'],
+    ['delete a -m -c staging', 'flag-as-value', 'delete a --note=-c'],
+    ['delete a -ym -cstaging', 'flag-as-value', 'delete a -m -5'],
+    ['delete a -m --help', 'flag-as-value', 'delete a --note=--help'],
+    ['delete a -y -m --dry-run', 'ignored-condition', 'delete a --note=--dry-run'],
+    ['delete tmp', 'folder-as-key', 'delete tmp --if-exists'],
+    ['delete a tmp/', 'folder-as-key', 'delete a tmp/ --if-exists'],
+    ['delete tmp/ --dry-run', 'folder-as-key', 'delete -r tmp/ --dry-run'],
+    ['delete a tmp/*', 'literal-wildcard', 'delete a tmp/* --if-exists'],
+    ['delete -y --prefix tmp/*', 'literal-wildcard', 'delete -y --prefix tmp/* --if-exists'],
+    ['retention purge tmp -y', 'folder-as-key', 'retention purge -y -- tmp'],
+    ['retention purge gone/ -y', 'folder-as-key', 'retention purge -y --prefix gone/'],
+    ['retention purge --prefix t* -y', 'literal-wildcard', 'retention purge --prefix t* -y --'],
+    ['retention set t*/a --versions 2', 'literal-wildcard', 'retention set --versions 2 -- t*/a'],
+  ])('"%s" is refused, also at a terminal and with -q', async (line, check, meant) => {
+    const { exit, stderr } = await node.run(`${line} -q`, terminal('y\n'));
+    expect([exit, stderr]).toEqual([2, expect.stringContaining(`[${check}]`)]);
+    expect(await stored()).toBe(before);
+    expect(await node.run(meant)).toMatchObject({ exit: 0 });
+  });
 
-    it('is refused in strict mode, unless it is allowed', async () => {
-      expect(await erase(' --strict')).toEqual([2, true, '1']);
-      expect(await erase(' --strict --allow-empty')).toEqual([0, false, '']);
-    });
-  },
-);
+  it.each(['', '\n', '\r\n'])('cannot erase a value with the input %j', async (stdin) => {
+    expect(await node.run('set a', { stdin })).toMatchObject({ exit: 2 });
+    expect(await stored()).toBe(before);
+    expect(await node.run('set new', { stdin })).toMatchObject({ exit: 0, stderr: '' });
+  });
 
-it('refuses a wrong result in a script and at a terminal', async () => {
-  await node.run('set a 1');
-  for (const place of [{}, terminal('y\n')]) {
-    const { exit, stderr } = await node.run('delete a -y -m --dry-run', place);
-    expect([exit, await keys()]).toEqual([2, 'a\n']);
-    expect(stderr).toContain('[ignored-condition]');
-  }
-});
+  it.each([
+    [['delete', '--match', '*', '-y'], 'delete --all -y'],
+    [['delete', '--match', '?*', '-y'], 'delete --match ?* --all -y'],
+    [['ttl', '--match', '**', '--set', '1h', '-y'], 'ttl --all --set 1h -y'],
+    [['retention', 'purge', '--prefix', '', '-y'], 'retention purge --all -y'],
+  ])('%j needs --all', async (words, meant) => {
+    const stderr = expect.stringContaining('use --all');
+    expect(await node.run(words)).toEqual({ exit: 2, stdout: '', stderr });
+    expect(await stored()).toBe(before);
+    expect(await node.run(meant)).toMatchObject({ exit: 0 });
+  });
 
-it.each([
-  ['delete tmp/', 'folder-as-key'],
-  ['delete tmp/*', 'literal-wildcard'],
-  ['delete -y --prefix tmp/*', 'literal-wildcard'],
-])('"%s" deletes nothing, which fails only in strict mode', async (line, check) => {
-  await node.run('set tmp/a 1');
-  const stderr = expect.stringContaining(`[${check}]`);
-  expect(await node.run(line)).toMatchObject({ exit: 0, stderr });
-  expect(await node.run(`${line} -q --strict`)).toEqual({ exit: 2, stdout: '', stderr });
-  expect((await node.run(`${line} --strict --if-exists`)).exit).toBe(0);
-  expect(await keys()).toBe('tmp/a\n');
+  it.each([{ prefix: '' }, { start: '' }, { start: 'a', end: '' }])(
+    'of the library cannot delete the range %j',
+    async (range) => {
+      await expect(node.kv.deleteRange(range)).rejects.toMatchObject({ code: 'USAGE' });
+      expect(await stored()).toBe(before);
+    },
+  );
+
+  it.each([
+    ['repl', 'multi; set b 1; set a @/dev/null; exec', 'empty-input'],
+    ['repl', 'multi; set b 1; delete tmp; exec', 'folder-as-key'],
+    ['repl', 'multi; delete a tmp/*; exec', 'literal-wildcard'],
+    ['repl --strict', 'multi; set a=1 b=2; exec', 'assignment'],
+    ['batch', 'delete tmp', 'folder-as-key'],
+    ['batch', '{"op":"delete","key":"tmp/*"}', 'literal-wildcard'],
+    ['txn', 'then: [{op: delete, key: a}, {op: delete, key: tmp/}]', 'folder-as-key'],
+    ['txn', 'then: [{op: delete_range, prefix: tmp/*}]', 'literal-wildcard'],
+  ])('is refused by %s in "%s"', async (line, stdin, check) => {
+    const stderr = expect.stringContaining(`[${check}]`);
+    expect(await node.run(line, { stdin })).toMatchObject({ exit: 2, stderr });
+    expect(await stored()).toBe(before);
+  });
+
+  it.each([
+    ['repl', 'multi; set a @/dev/null --allow-empty --ttl 1h; delete tmp --if-exists; exec'],
+    ['batch --if-exists', 'delete tmp/'],
+    ['batch', 'delete new\nset new/a 1'],
+    ['txn --if-exists', 'then: [{op: delete, key: tmp/}]'],
+  ])('is not seen by %s in %j', async (line, stdin) => {
+    expect(await node.run(line, { stdin })).toMatchObject({ exit: 0 });
+  });
+
+  it('is not seen in a key that is named like a folder or a pattern', async () => {
+    for (const key of ['tmp/', 'tmp/*']) await node.kv.set(key, '');
+    expect((await node.run('delete tmp/ tmp/* -q')).exit).toBe(0);
+    expect(await stored()).toBe(before);
+  });
 });
 
 it('rejects an invalid MOKV_STRICT even if no check fails', async () => {

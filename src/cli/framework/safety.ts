@@ -2,6 +2,7 @@ import { describeRisk, isHarmful, type Risk, refusal } from '../../shared/safety
 import { targetLine } from '../../terminal/target-line.ts';
 import { type ConfirmOptions, confirm } from './arguments/confirm.ts';
 import type { CommandContext, LocalRun } from './command-context.ts';
+import { isTyped, reportToHost } from './command-context.ts';
 import { isStrict } from './environment.ts';
 import { formatStderrMessage } from './output/output.ts';
 
@@ -29,9 +30,9 @@ export function warnOrRefuse(run: CheckedRun, ...risks: readonly (Risk | undefin
   if (!run.options.quiet) for (const risk of found) warn(run, risk);
 }
 
-function warn({ onReport, stderr, environment }: CommandContext, risk: Risk): void {
-  onReport?.({ type: 'warning', message: risk.message });
-  stderr.write(formatStderrMessage(describeRisk(risk), risk.hint, environment.program));
+function warn(run: CommandContext, risk: Risk): void {
+  reportToHost(run, { type: 'warning', message: risk.message });
+  run.stderr.write(formatStderrMessage(describeRisk(risk), risk.hint, run.environment.program));
 }
 
 /** After `--`, the user means the words as typed, which silences the checks of what they look like. */
@@ -39,15 +40,12 @@ export function isLiteral({ parsed }: CommandContext): boolean {
   return parsed?.literals !== undefined;
 }
 
-/** Whether a person is typing. A terminal doesn't prove that, because scripts inherit it. */
-function isInteractive({ folder, ask, parsed }: CommandContext): boolean {
-  return folder?.isTyped || ask !== undefined || parsed?.entry?.terminal === 'editor';
-}
-
-/** A question on a redirected stderr would be invisible. The dashboard has its own way to ask. */
+/** A terminal doesn't prove that a person is typing, because scripts inherit it. */
 export function canAsk(run: CheckedRun): boolean {
-  const { options, parsed } = run;
-  if (options.yes || options.dryRun || options.input === false || !isInteractive(run)) return false;
-  if (parsed && !parsed.traits.changesData) return false;
-  return run.stdin.isTTY === true && (run.stderr.isTTY === true || run.ask !== undefined);
+  const { options, parsed, host } = run;
+  if (options.yes || options.dryRun || options.input === false) return false;
+  if (!parsed?.traits.changesData || !(isTyped(run) || parsed.entry?.terminal === 'editor'))
+    return false;
+  // A question on a redirected stderr would be invisible.
+  return run.stdin.isTTY === true && (run.stderr.isTTY === true || host.name === 'dashboard');
 }

@@ -1,6 +1,5 @@
 import type { AnyOperation } from '../../client/kv-api.ts';
 import type { Hint } from '../../shared/text/hint.ts';
-import type { InputContext } from './arguments/read-input.ts';
 import type { Words } from './arguments/split-words.ts';
 
 /** What the framework and the REPL need to know about a command, so that they never test its name. */
@@ -22,16 +21,6 @@ export interface Traits {
   readonly keyArgument?: 'none' | 'optional';
   /** Returns the hint for a "too many arguments" error. */
   readonly excessHint?: (words: Words) => Hint | undefined;
-  /** Allows the command between the REPL's `multi` and `exec`. */
-  readonly transaction?: {
-    /** The long names of the supported flags. A command may have one of them. */
-    readonly flags?: readonly string[];
-    /** Returns no operations if a transaction does not support these arguments. The caller checks the keys. */
-    readonly operations: (
-      words: Words,
-      input: InputContext,
-    ) => KeyOperation[] | Promise<KeyOperation[]>;
-  };
 }
 
 export type KeyOperation = Extract<AnyOperation, { readonly key: string }>;

@@ -44,8 +44,8 @@ describe('a REPL line', () => {
   });
 
   it('asks before a probable mistake', async () => {
-    const { exit, lines } = await run('set a=1 b=2', true);
-    expect([exit, lines[0]]).toEqual([9, expect.stringContaining('[assignment]')]);
+    const { exit, lines } = await run('retention set a* --versions 2', true);
+    expect([exit, lines[0]]).toEqual([9, expect.stringContaining('[literal-wildcard]')]);
   });
 
   it('breaks output that never ends its line', async () => {

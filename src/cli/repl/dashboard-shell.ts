@@ -97,6 +97,8 @@ class ConsoleShell implements CommandShell {
           // Pretend to be a TTY so that commands can prompt for confirmation.
           return Object.assign(noInput('stdin is not available in the dashboard'), { isTTY: true });
         },
+      },
+      dialogs: {
         ask: async (question) => (await this.#terminal?.ask?.(question)) ?? '',
         onReport: (report) => this.#terminal?.onReport?.(report),
       },

@@ -27,7 +27,7 @@ export async function runInteractive(
   const connection = await resolveConnection(environment, {});
   const context: CommandContext = {
     ...outer,
-    environment: { ...environment, context: connection.context.value },
+    environment: { ...environment, currentContext: connection.context.value },
     stdout: screen.stdout,
     stderr: screen.stderr,
     // Each command gets its own stdin.

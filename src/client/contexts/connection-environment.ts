@@ -29,9 +29,30 @@ export type ConnectionEnvironment = Readonly<
 > & {
   /** Undefined if the user has no home directory, e.g. in a minimal container. */
   readonly home: string | undefined;
-  /** Set if `insecure` is not inherited, but holds the flag of the REPL or dashboard that runs the command. */
-  readonly isInsecureFlag?: boolean;
+  /** The flags of the REPL or dashboard that runs the command, then those of what started that. */
+  readonly inherited?: readonly InheritedFlags[];
+  /** The context that was current when the interactive REPL started. */
+  readonly currentContext?: string | undefined;
 };
+
+/** Flags that select the cluster endpoints and client credentials. */
+export interface ConnectionFlags {
+  /** Name of a saved context. */
+  readonly context?: string | undefined;
+  readonly endpoints?: string | undefined;
+  readonly addr?: string | undefined;
+  readonly cacert?: string | undefined;
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  readonly tokenFile?: string | undefined;
+  readonly serverName?: string | undefined;
+  readonly insecure?: boolean | undefined;
+}
+
+export interface InheritedFlags extends ConnectionFlags {
+  /** What chose these settings, if the user did not pass them. */
+  readonly source?: string;
+}
 
 export function readConnectionEnvironment(): ConnectionEnvironment {
   return {

@@ -9,6 +9,7 @@ import { rejectSecret } from '../../shared/text/secret-text.ts';
 import type { Access } from './access-file.ts';
 import {
   type ConnectionEnvironment,
+  type ConnectionFlags,
   parseBoolean,
   systemCa,
   variableNames,
@@ -30,20 +31,9 @@ import {
   type Sourced,
 } from './resolve-security.ts';
 
-/** Flags that select the cluster endpoints and client credentials. */
-export interface AddressOptions {
-  /** Name of a saved context. */
-  readonly context?: string | undefined;
-  readonly endpoints?: string | undefined;
-  readonly addr?: string | undefined;
-  readonly cacert?: string | undefined;
-  readonly cert?: string | undefined;
-  readonly key?: string | undefined;
-  readonly tokenFile?: string | undefined;
+export interface AddressOptions extends ConnectionFlags {
   /** Library only: a flag would expose the token in `ps`. */
   readonly token?: string | undefined;
-  readonly serverName?: string | undefined;
-  readonly insecure?: boolean | undefined;
   /** Pins the context to the cluster that responds, replacing any saved cluster ID. */
   readonly pin?: boolean | undefined;
   /**
@@ -87,17 +77,17 @@ export async function resolveConnection(
   options: AddressOptions,
 ): Promise<ResolvedConnection> {
   const saved = await readContexts(environment);
-  const isNamed = options.context !== undefined;
-  const flags = layerFromFlags(options);
+  const { flags, name } = readFlags(options, environment);
+  const isNamed = name !== undefined;
   const variables = layerFromVariables(environment);
   const access = isNamed ? undefined : await readAccessVariable(environment, variables);
   const context = access
     ? { value: undefined, source: accessSource }
-    : chosenContext(environment, options, saved);
+    : chosenContext(environment, name, saved);
   const fields = context.value === undefined ? {} : getContext(saved, context.value);
   const contextLayer = access ? layerFromAccess(access) : layerFromContext(context.value, fields);
-  const named = isNamed ? [flags, contextLayer, variables] : [flags, variables, contextLayer];
-  if (isNamed) rejectAmbiguousToken([flags, contextLayer], variables, environment);
+  const named = [...flags, ...(isNamed ? [contextLayer, variables] : [variables, contextLayer])];
+  if (isNamed) rejectAmbiguousToken([...flags, contextLayer], variables, environment);
   const hasOwn = options.hasIdentity || access || context.value !== undefined;
   const all = hasOwn ? named : [...named, layerFromDevCluster(environment, flags, variables)];
   const layers = options.hasIdentity ? all : restrictTokenScope(all, contextLayer);
@@ -120,6 +110,18 @@ export async function resolveConnection(
     }),
     security,
   };
+}
+
+/** Returns the layers of the command's flags and the inherited ones, up to the first that names a context. */
+function readFlags(options: AddressOptions, { inherited = [] }: ConnectionEnvironment) {
+  const flags = [layerFromFlags(options)];
+  let name = options.context;
+  for (const outer of inherited) {
+    if (name !== undefined) break;
+    flags.push(layerFromFlags(outer, outer.source));
+    name = outer.context;
+  }
+  return { flags, name };
 }
 
 /** Throws USAGE if MOKV_INSECURE, which may have been exported for another cluster, overrides a context's TLS settings. */
@@ -226,9 +228,11 @@ function isOverridden(
   return [{ source: endpointsSource }, ...identity].every(({ source }) => !own.includes(source));
 }
 
-function layerFromFlags(options: AddressOptions): Layer {
-  const insecure = options.insecure ? { value: true, source: 'flag --insecure' } : undefined;
-  const given = collectSettings(options, (setting) => `flag --${flagNames[setting]}`);
+function layerFromFlags(options: AddressOptions, source?: string): Layer {
+  const insecure = options.insecure
+    ? { value: true, source: source ?? 'flag --insecure' }
+    : undefined;
+  const given = collectSettings(options, (setting) => source ?? `flag --${flagNames[setting]}`);
   const name = 'the option "token"';
   return { insecure, given: withToken(given, inline(options.token, name, name)) };
 }
@@ -277,9 +281,9 @@ function layerFromAccess({ endpoints, serverName, ca, cert, key, token }: Access
 }
 
 function layerFromVariables(environment: ConnectionEnvironment): Layer {
-  const { insecure: text, isInsecureFlag, ...texts } = environment;
+  const { insecure: text, ...texts } = environment;
   const name = variableNames.insecure;
-  const source = isInsecureFlag ? 'flag --insecure' : `env ${name}`;
+  const source = `env ${name}`;
   const insecure = text === undefined ? undefined : { value: parseBoolean(text, name), source };
   const given = collectSettings(texts, (setting) => `env ${variableNames[setting]}`);
   const token = inline(texts.token, variableNames.token, `env ${variableNames.token}`);
@@ -310,17 +314,18 @@ export const devSource = 'mokv dev';
  */
 function layerFromDevCluster(
   environment: ConnectionEnvironment,
-  flags: Layer,
+  flags: readonly Layer[],
   variables: Layer,
 ): Layer {
   const directory = defaultCertDir(environment);
   const hasOwn =
     variables.insecure !== undefined ||
     Object.keys(variables.given).some((setting) => setting !== 'tokenFile') ||
-    (flags.insecure ?? flags.given.cacert) !== undefined ||
+    flags.some(({ insecure, given }) => insecure ?? given.cacert) ||
     ['ca.pem', 'data'].some((name) => directory && existsSync(join(directory, name)));
   const cluster = hasOwn ? undefined : readDevCluster(environment);
-  const chosen = flags.given.endpoints ? splitEndpoints(flags.given.endpoints.value) : [];
+  const endpoints = findSetting(flags, 'endpoints');
+  const chosen = endpoints ? splitEndpoints(endpoints.value) : [];
   const targetsDevCluster = chosen.every((one) =>
     cluster?.endpoints.split(',').includes(one.replace(/^localhost:/, '127.0.0.1:')),
   );
@@ -346,16 +351,15 @@ export function getContext({ contexts }: SavedContexts, name: string): SavedCont
 
 function chosenContext(
   environment: ConnectionEnvironment,
-  options: AddressOptions,
+  flag: string | undefined,
   saved: SavedContexts,
 ): Sourced<string | undefined> {
-  if (options.context !== undefined) return { value: options.context, source: 'flag --context' };
+  if (flag !== undefined) return { value: flag, source: 'flag --context' };
   if (environment.context !== undefined) {
     return { value: environment.context, source: `env ${variableNames.context}` };
   }
-  return saved.current === undefined
-    ? { value: undefined, source: 'default' }
-    : { value: saved.current, source: 'mokv context use' };
+  const value = environment.currentContext ?? saved.current;
+  return { value, source: value === undefined ? 'default' : 'mokv context use' };
 }
 
 function collectSettings(

@@ -57,6 +57,7 @@ export function commandContext(argv: readonly string[] = [], options: CommandRun
     argv,
     commands: commandTable,
     folderCommands: folderCommandTable,
+    host: { name: 'shell' } as CommandContext['host'],
     environment: { ...emptyEnvironment, ...options.environment },
     stdin: options.typed === undefined ? stdinOf(options.stdin ?? '') : terminalWith(options.typed),
     stdout: new Collector(options.isTerminal ?? false, options.columns ?? 80),

@@ -44,6 +44,7 @@ async function outputOf(argv: readonly string[]): Promise<string> {
     argv,
     commands: commandTable,
     folderCommands: [],
+    host: { name: 'shell' },
     environment: readEnvironment(),
     signal,
   });

@@ -90,7 +90,9 @@ export function correctCommand(
   if (name === 'get')
     return waitThenGet(options, rest)
       ?.map(mokvCommand)
-      .reduce((line, next) => advice`${line}${context.clients ? '; ' : ' && '}${next}`);
+      .reduce(
+        (line, next) => advice`${line}${context.host.name === 'shell' ? ' && ' : '; '}${next}`,
+      );
   if (name !== 'tree' || findCommand(context, name)) return undefined;
   const given = splitWords(sharedFlags().filter(isConnectionFlag), rest);
   const tree = joinCommands([command(name, given.operands, given.unknown).words]);

@@ -76,8 +76,8 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
 }
 
 /** Only the REPL has a client pool. It cannot run the `repl -c` that wraps a transaction. */
-function formatSuggestion({ clients }: CommandContext, translation: Translation): Hint {
-  return clients && translation.operations
+function formatSuggestion({ host }: CommandContext, translation: Translation): Hint {
+  return host.name !== 'shell' && translation.operations
     ? formatReplLine(translation)
     : mokvCommand(translation.words);
 }

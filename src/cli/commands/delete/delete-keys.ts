@@ -4,41 +4,35 @@ import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { hintOf, MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
-import type { Risk } from '../../../shared/safety-checks.ts';
-import { advice, sh } from '../../../shared/text/hint.ts';
+import { checkKey } from '../../../shared/keys/check-key.ts';
+import { sh } from '../../../shared/text/hint.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { folderCandidates, folderHint, showsHints } from '../../advice/folder-hint.ts';
+import { folderHint, showsHints } from '../../advice/folder-hint.ts';
+import { slashHint } from '../../advice/slash-hint.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
-import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
-import {
-  isInteractiveRun,
-  isMeantAsPattern,
-  keysNotFound,
-  patternHint,
-} from '../../framework/arguments/key-selection.ts';
+import { flag } from '../../framework/arguments/flags.ts';
+import { keysNotFound } from '../../framework/arguments/key-selection.ts';
 import {
   ifRevFlag,
   requestIdFlag,
   revisionCondition,
 } from '../../framework/arguments/write-options.ts';
 import type { Run } from '../../framework/command-context.ts';
-import { isStrict } from '../../framework/environment.ts';
 import {
   formatWriteResult,
   printNote,
   printResult,
   type Result,
 } from '../../framework/output/output.ts';
-import { warnOrRefuse } from '../../framework/safety.ts';
+import type { KeyOperation } from '../../framework/traits.ts';
 import { withDoneCount } from '../shared/keys/change-selected.ts';
+import { checkDeletes, ifExistsFlag, runDelete } from '../shared/keys/key-operations.ts';
 
 export const deleteKeysFlags = [
   ifRevFlag,
-  flag('--must-exist', 'fail when there is nothing to delete'),
-  flag('--if-exists', 'silently ignore missing keys, even if they contain *').conflicts(
-    'mustExist',
-  ),
+  flag('--must-exist', 'fail when there is nothing to delete').conflicts('ifExists'),
+  ifExistsFlag,
   flag('--dry-run', 'only print how many keys would be deleted'),
   requestIdFlag,
 ];
@@ -49,60 +43,47 @@ interface Deletions {
   readonly revision: number;
 }
 
+type DeleteRun = Run<typeof deleteKeysFlags>;
+type Delete = Extract<KeyOperation, { readonly type: 'delete' }>;
+
+export function usageError(message: string): MokvError {
+  return new MokvError('USAGE', message, { hint: "run 'mokv delete --help'" });
+}
+
+export function toOperations({ options }: DeleteRun, keys: readonly string[]): Delete[] {
+  const { ifRev, requestId } = options;
+  if (keys.length === 0)
+    throw usageError('nothing to delete: specify a key, --prefix, --match, --range or --all');
+  if ((ifRev ?? requestId) !== undefined && keys.length > 1)
+    throw usageError('--if-rev and --request-id require a single key');
+  const condition = revisionCondition(ifRev);
+  return keys.map((key) => ({ type: 'delete', key: checkKey(key), condition, requestId }));
+}
+
 /** Deletes the given keys sequentially and reports how many existed. */
-export async function deleteKeys(
-  run: Run<typeof deleteKeysFlags>,
-  keys: readonly string[],
-): Promise<void> {
+export async function deleteKeys(run: DeleteRun, keys: readonly string[]): Promise<void> {
   const { options } = run;
-  const isChecked = showsHints(run) || isStrict(run.environment);
-  const { deleted, absent, revision, isKnown, suggestion } = await withClient(
+  // Deduplicate the keys, except with --must-exist, where deleting a key twice fails.
+  const operations = toOperations(run, options.mustExist ? keys : [...new Set(keys)]);
+  const { deleted, absent, revision, isKnown, hint } = await withClient(
     run,
     async (client, call) => {
-      if (isInteractiveRun(run)) await rejectPatterns(run, client, keys, call);
-      // Deduplicate the keys, except with --must-exist, where deleting a key twice fails.
-      const each = options.mustExist ? keys : [...new Set(keys)];
-      const write = each.length > 1 && !options.dryRun ? await inChangeset(client, call) : call;
-      const done = await deleteEach(run, client, each, write);
+      const done = await deleteAll(run, client, operations, call);
       const isKnown = done.revision > 0 || (await hasRevisions(client, keys[0] ?? '', call));
-      const absent = done.deleted === 0 ? done.absent : folderCandidates(run, done.absent);
-      const candidates = isKnown && !options.ifExists && isChecked ? absent : [];
-      const hintRequest = { keys: candidates, suggest };
-      return { ...done, isKnown, suggestion: await folderHint(run, client, call, hintRequest) };
+      const [first] = isKnown && !options.ifExists && showsHints(run) ? done.absent : [];
+      return { ...done, isKnown, hint: first && (await slashHint(run, client, call, first)) };
     },
   );
   const record = { keys, ...(isKnown ? { deleted, rev: revision } : {}) };
-  const missing =
-    isKnown && absent.length > 0 && !options.ifExists
-      ? keysNotFound(run, 'delete', absent, suggestion)
-      : undefined;
-  const risk = deleted === 0 ? missedRisk(missing, absent, suggestion !== undefined) : undefined;
-  warnOrRefuse(run, risk);
-  // If the argument was a folder and nothing was deleted, don't print "OK" on a terminal, where it would suggest that
-  // the folder is gone.
-  if (!(suggestion && deleted === 0 && run.stdout.isTTY))
-    await printDeleted(run, deleted, { text: formatWriteResult(revision), record });
-  if (!isKnown || risk) return;
+  await printDeleted(run, deleted, { text: formatWriteResult(revision), record });
+  const isMissed = absent.length > 0 && !options.ifExists;
+  const missing = isMissed ? keysNotFound(run, 'delete', absent, hint) : undefined;
   const parts = [options.dryRun ? undefined : `${count(deleted, 'key')} deleted`, missing?.message];
   const note = parts.filter(Boolean).join('; ');
-  if (note !== '') await printNote(run, note, missing && hintOf(missing));
+  if (isKnown && note !== '') await printNote(run, note, missing && hintOf(missing));
 }
 
 const suggest = (folder: string) => sh`mokv delete -r ${folder}`;
-
-/** Explains why nothing was deleted, if the names look like a folder or a pattern. */
-export function missedRisk(
-  missing: MokvError | undefined,
-  names: readonly string[],
-  isFolder = false,
-): Risk | undefined {
-  if (!missing?.hint || !(isFolder || names.some((name) => name.includes('*')))) return undefined;
-  return {
-    check: isFolder ? 'folder-as-key' : 'literal-wildcard',
-    message: `${missing.message}; nothing was deleted`,
-    hint: advice`if you mean it, add --if-exists; ${hintOf(missing)}`,
-  };
-}
 
 /** Prints the result, or the expected result with --dry-run. */
 export function printDeleted(run: Run<typeof deleteKeysFlags>, deleted: number, done: Result) {
@@ -111,31 +92,28 @@ export function printDeleted(run: Run<typeof deleteKeysFlags>, deleted: number, 
   return printResult(run, { text, record: { ...done.record, dry_run: true } });
 }
 
-/**
- * Throws USAGE before deleting anything if a key appears to be a glob pattern. The check is skipped with --if-exists,
- * --must-exist, --if-rev or --request-id.
- */
-async function rejectPatterns(
-  run: Run<typeof deleteKeysFlags>,
+async function deleteAll(
+  run: DeleteRun,
   client: KvClient,
-  keys: readonly string[],
+  operations: readonly Delete[],
   call: CallOptions,
-): Promise<void> {
-  const { ifExists, mustExist, ifRev, requestId } = run.options;
-  if (ifExists || mustExist || ifRev !== undefined || requestId !== undefined) return;
-  for (const key of keys) {
-    if (!(await isMeantAsPattern(client, key, singleKeyRange(key), call))) continue;
-    const message = `key ${quoted(key)} not found (wildcards are not expanded); nothing was deleted`;
-    throw new MokvError('USAGE', message, {
-      hint: advice`${patternHint(run, 'delete', key)}; to treat it as a literal key, add --if-exists`,
-    });
+): Promise<Deletions> {
+  const { dryRun, mustExist } = run.options;
+  const [first] = operations;
+  if (first && operations.length === 1 && !dryRun && !mustExist) {
+    const { deleted, revision } = await runDelete(run, client, first, call);
+    return { deleted: Number(deleted), absent: deleted ? [] : [first.key], revision };
   }
+  // With --must-exist, any missing key is an error.
+  if (!mustExist) await checkDeletes(run, client, operations, call);
+  const isGroup = operations.length > 1 && !dryRun;
+  return deleteEach(run, client, operations, isGroup ? await inChangeset(client, call) : call);
 }
 
 async function deleteEach(
-  run: Run<typeof deleteKeysFlags>,
+  run: DeleteRun,
   client: KvClient,
-  keys: readonly string[],
+  operations: readonly Delete[],
   call: CallOptions,
 ): Promise<Deletions> {
   const { options } = run;
@@ -143,8 +121,10 @@ async function deleteEach(
   let deleted = 0;
   let revision = 0;
   try {
-    for (const key of keys) {
-      const result = await deleteKey(client, key, call, options);
+    for (const { type, key, ...write } of operations) {
+      const result = options.dryRun
+        ? await previewDelete(client, key, call, options.ifRev)
+        : await client.delete(key, { ...write, ...call });
       if (options.mustExist && !result.deleted) {
         const hint = await folderHint(run, client, call, { keys: [key], suggest });
         throw keysNotFound(run, 'delete', [key], hint);
@@ -157,20 +137,21 @@ async function deleteEach(
     // Go mökv servers respond with revision 0 and don't report whether a key existed, so count every processed key as
     // deleted.
     const done = revision === 0 ? absent.length : deleted;
-    throw options.dryRun ? error : withDoneCount(error, done, `${keys.length} keys were deleted`);
+    throw options.dryRun
+      ? error
+      : withDoneCount(error, done, `${operations.length} keys were deleted`);
   }
   return { deleted, absent, revision };
 }
 
-async function deleteKey(
+async function previewDelete(
   client: KvClient,
   key: string,
   call: CallOptions,
-  { dryRun, ifRev, requestId }: OptionsOf<typeof deleteKeysFlags>,
+  ifRev: number | undefined,
 ): Promise<Omit<DeleteResult, 'previous'>> {
-  if (!dryRun)
-    return client.delete(key, { ...call, condition: revisionCondition(ifRev), requestId });
-  const { deleted, revision } = await client.deleteRange(singleKeyRange(key), { ...call, dryRun });
+  const dryRun = { ...call, dryRun: true };
+  const { deleted, revision } = await client.deleteRange(singleKeyRange(key), dryRun);
   if (ifRev !== undefined && (await client.find(key, call))?.modRevision !== ifRev) {
     throw new MokvError(
       'CONDITION_FAILED',

@@ -110,7 +110,7 @@ describe('delete of a range', () => {
   );
 
   it.each([
-    [['delete', '--prefix', '', '-y'], 'mokv: the prefix is empty and would match every key'],
+    [['delete', '--prefix', '', '-y'], 'mokv: the prefix or pattern matches every key'],
     [['delete'], 'mokv: nothing to delete: specify a key, --prefix, --match, --range or --all'],
     [['delete', '--all', 'a', '-y'], 'mokv: --all cannot be combined with key arguments'],
     [

@@ -7,7 +7,7 @@ import { formatKeySamples, samplesMax } from '../../../shared/keys/key-samples.t
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath } from '../../../terminal/key-path.ts';
-import { warnIfRestricted } from '../../advice/restricted-reads.ts';
+import { allowPartialFlag, requireWholeRange } from '../../advice/restricted-reads.ts';
 import { slashHint } from '../../advice/slash-hint.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
@@ -16,16 +16,24 @@ import {
   emptySelectionError,
   matchFlags,
   parsePrefixSelection,
+  requireAllFlag,
   type Selection,
+  watchedRange,
 } from '../../framework/arguments/key-selection.ts';
 import { noteFlag } from '../../framework/arguments/write-options.ts';
 import { defineCommand, type LocalRun, type Run } from '../../framework/command-context.ts';
 import { commandAtRoot } from '../../framework/output/key-to-paste.ts';
 import { printNote, printWarning } from '../../framework/output/output.ts';
-import { warnOrRefuse } from '../../framework/safety.ts';
 import { changeSelected } from '../shared/keys/change-selected.ts';
+import { checkDeletes } from '../shared/keys/key-operations.ts';
 import { resolveTree } from '../shared/trees/tree-flags.ts';
-import { deleteKeys, deleteKeysFlags, missedRisk, printDeleted } from './delete-keys.ts';
+import {
+  deleteKeys,
+  deleteKeysFlags,
+  printDeleted,
+  toOperations,
+  usageError,
+} from './delete-keys.ts';
 
 const flags = [
   flag(
@@ -41,7 +49,8 @@ const flags = [
     'all',
     'match',
   ]),
-  flag('--all', 'delete all keys in the cluster').conflicts('match'),
+  flag('--all', 'delete all keys in the cluster'),
+  allowPartialFlag,
   ...deleteKeysFlags,
   ...confirmFlags,
   noteFlag,
@@ -68,8 +77,13 @@ export const command = defineCommand({
       rev: revisionSchema.optional(),
       dry_run: z.literal(true).optional().describe('nothing was deleted'),
     }),
-  traits: {
-    transaction: { operations: ({ operands }) => operands.map((key) => ({ type: 'delete', key })) },
+  transaction: {
+    flags: ['--if-exists'],
+    operations: async (run, keys: string[]) => {
+      const operations = toOperations(run, keys);
+      await withClient(run, (client, call) => checkDeletes(run, client, operations, call));
+      return operations;
+    },
   },
   checkPaths: rejectRoot,
   action: runDelete,
@@ -91,7 +105,7 @@ async function runDelete(run: Run<typeof flags>, keys: readonly string[]): Promi
   const { prefix, match, range, all } = run.options;
   const selection = parsePrefixSelection(undefined, run.options);
   if (run.options.recursive) return deleteFolders(run, keys);
-  if ((prefix ?? match) === undefined && !range && !all) return deleteNamed(run, keys);
+  if ((prefix ?? match) === undefined && !range && !all) return deleteKeys(run, keys);
   if (run.options.ifRev !== undefined) throw usageError('--if-rev requires a single key');
   if (range) {
     const [start, end, ...others] = keys;
@@ -103,21 +117,8 @@ async function runDelete(run: Run<typeof flags>, keys: readonly string[]): Promi
   const given = prefix === undefined ? '--match' : '--prefix';
   if (keys.length > 0)
     throw usageError(`${all ? '--all' : given} cannot be combined with key arguments`);
-  if (prefix === '') {
-    throw new MokvError('USAGE', 'the prefix is empty and would match every key', {
-      hint: 'use --all to delete all keys',
-    });
-  }
+  requireAllFlag(run.options, selection);
   return deleteSelected(run, selection);
-}
-
-async function deleteNamed(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
-  if (keys.length === 0)
-    throw usageError('nothing to delete: specify a key, --prefix, --match, --range or --all');
-  const requiresSingleKey = run.options.ifRev !== undefined || run.options.requestId !== undefined;
-  if (requiresSingleKey && keys.length > 1)
-    throw usageError('--if-rev and --request-id require a single key');
-  await deleteKeys(run, keys);
 }
 
 /** Deletes each folder in a single revision, with a separate confirmation per folder. */
@@ -131,10 +132,6 @@ async function deleteFolders(run: Run<typeof flags>, names: readonly string[]): 
   }
 }
 
-function usageError(message: string): MokvError {
-  return new MokvError('USAGE', message, { hint: "run 'mokv delete --help'" });
-}
-
 /** Deletes the selected keys and reports the count. */
 async function deleteSelected(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const { dryRun, mustExist, ifExists } = run.options;
@@ -145,11 +142,13 @@ async function deleteSelected(run: Run<typeof flags>, selection: Selection): Pro
     : deleteRange(run, range).catch((error: unknown) => deleteInBatches(run, selection, error)));
   const none = deleted === 0 ? emptySelectionError(run, 'delete', selection) : undefined;
   if (mustExist && none) throw none;
-  const risk = ifExists ? undefined : missedRisk(none, [selection.range.prefix ?? '']);
-  warnOrRefuse(run, risk);
+  if (none && !selection.matching.match) {
+    const operations = [{ type: 'deleteRange', range: selection.range }] as const;
+    await withClient(run, (client, call) => checkDeletes(run, client, operations, call));
+  }
   const text = `OK ${count(deleted, 'key')} deleted, rev ${revision}`;
   await printDeleted(run, deleted, { text, record: { deleted, rev: revision } });
-  if (!none || risk || ifExists || !(none.hint || run.options.recursive)) return;
+  if (!none || ifExists || !(none.hint || run.options.recursive)) return;
   const { prefix = '' } = selection.range;
   const hint =
     hintOf(none) ?? (await withClient(run, (client, call) => slashHint(run, client, call, prefix)));
@@ -191,7 +190,7 @@ async function deleteMatching(
       client.count(selection.range, {
         ...call,
         ...selection.matching,
-        ...warnIfRestricted(run, selection.range, 'any others will not be deleted'),
+        ...requireWholeRange(run, watchedRange(selection), 'others would not be deleted'),
       }),
     );
     return { deleted, revision };

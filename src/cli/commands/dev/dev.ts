@@ -3,6 +3,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { InvalidArgumentError } from 'commander';
 import { readCredentials } from '../../../client/connection/credentials.ts';
+import { devSource } from '../../../client/contexts/resolve-connection.ts';
 import { KvClient } from '../../../client/kv-client.ts';
 import { writeNewFile } from '../../../pki/private-file.ts';
 import { race } from '../../../shared/async/abort.ts';
@@ -14,6 +15,7 @@ import {
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
+import { withConnection } from '../../framework/arguments/connection-options.ts';
 import { flag, numberUpTo, type OptionsOf } from '../../framework/arguments/flags.ts';
 import {
   type CommandContext,
@@ -24,7 +26,6 @@ import { ReportedExit } from '../../framework/exit-codes.ts';
 import { printData, write } from '../../framework/output/output.ts';
 import { withStatusLine } from '../../framework/output/progress.ts';
 import { replTraits } from '../../framework/traits.ts';
-import { environmentFor } from '../../repl/session/shell-environment.ts';
 import { openDashboard, openRepl, requireTerminal } from '../shared/nodes/foreground.ts';
 import { rootFilesIn } from '../shared/nodes/root-files.ts';
 import { endpointsOf, formatExports, registerCluster, unregisterCluster } from './connection.ts';
@@ -207,11 +208,12 @@ async function runForeground(
     ? `You can also connect from other terminals. Logs: ${directory}`
     : `In other terminals, first run: . ${shellWord(path)}`;
   // Ignore the user's environment variables and current context, which may point to another cluster.
-  const environment = environmentFor(
+  const environment = withConnection(
     { ...run.environment, context: undefined, access: undefined },
     {
       endpoints: endpointsOf(nodes).join(','),
       serverName: 'localhost',
+      source: devSource,
       ...rootFilesIn(directory),
     },
   );

@@ -83,7 +83,8 @@ async function lock(
   if (name === undefined) throw reject('no lock specified');
   checkKey(name);
   if (words.length === 0) throw reject('no program specified');
-  if (run.clients) throw reject('running a program under a lock is not available in the REPL');
+  if (run.host.name !== 'shell')
+    throw reject('running a program under a lock is not available in the REPL');
   rejectConsumedFlags(run, words);
   if (run.parsed && hasFlag(run.parsed, '--output', '--write-out', '--json', '--color'))
     throw reject('-o, -j and --color require --list');

@@ -11,7 +11,12 @@ import { orFailure } from '../../../shared/failures.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
-import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
+import {
+  defineCommand,
+  type GroupDeclaration,
+  type Run,
+  reportToHost,
+} from '../../framework/command-context.ts';
 import { isJson, printNote, printResult, printWarning } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 import { actOnNodes, allFlag } from '../shared/call-nodes.ts';
@@ -112,7 +117,7 @@ async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
     ]),
   );
   for (const { what } of causesOf(assessment)) {
-    run.onReport?.({ type: 'warning', message: what });
+    reportToHost(run, { type: 'warning', message: what });
     await printNote(run, what);
   }
   if (atLeader instanceof MokvError) throw atLeader;

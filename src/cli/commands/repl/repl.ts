@@ -1,12 +1,12 @@
 import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
+import { withConnection } from '../../framework/arguments/connection-options.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import type { Words } from '../../framework/arguments/split-words.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { ReportedExit } from '../../framework/exit-codes.ts';
 import { replTraits } from '../../framework/traits.ts';
 import { runShell } from '../../repl/run-repl.ts';
-import { shellEnvironment } from '../../repl/session/shell-environment.ts';
 
 const flags = [
   flag('-c, --commands <text>', 'run these semicolon-separated commands and exit'),
@@ -43,7 +43,7 @@ function excessHint({ operands }: Words): Hint {
 async function repl(run: Run<typeof flags>): Promise<void> {
   const isTimeoutGiven = run.options.timeoutSource === 'cli';
   const environment = {
-    ...(await shellEnvironment(run.environment, run.options)),
+    ...withConnection(run.environment, run.options),
     ...(isTimeoutGiven ? { timeout: `${run.options.timeout}ms` } : {}),
   };
   const { commands, continue: continueOnError = false, join: address } = run.options;

@@ -2,7 +2,12 @@ import { once } from 'node:events';
 import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import type { InheritedFlags } from '../../../client/contexts/connection-environment.ts';
+import {
+  devSource,
+  type ResolvedConnection,
+  resolveConnection,
+} from '../../../client/contexts/resolve-connection.ts';
 import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { errnoCodeOf } from '../../../shared/files/file-error.ts';
@@ -17,12 +22,11 @@ import {
 import { dialOptions } from '../../../shared/net/resolver.ts';
 import { formatAge } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withClient, withConnection } from '../../framework/arguments/connection-options.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { printNote, writeLines } from '../../framework/output/output.ts';
 import { showsProgress, withStatusLine } from '../../framework/output/progress.ts';
 import { runShell, type ShellRun } from '../../repl/run-repl.ts';
-import { withDevSettings } from '../../repl/session/shell-environment.ts';
 import type { ChildNode } from '../shared/nodes/child-node.ts';
 import { runEmbeddedNode } from '../shared/nodes/embedded-node.ts';
 import { joiningNodeFlags, type Seed } from './joining-node.ts';
@@ -58,7 +62,7 @@ export async function joinCluster(
   try {
     const seed = await reachSeed(run, members, limitMs);
     const flags = await joiningNodeFlags(directory, seed, connection);
-    const environment = withDevSettings(run.environment, connection);
+    const environment = withConnection(run.environment, devCredentials(connection));
     await runEmbeddedNode({ ...run, environment }, flags, async (context, node, child) => {
       await waitUntilJoined({ ...run, signal: context.signal }, child, limitMs);
       if (showsProgress(run, run.options)) {
@@ -71,6 +75,14 @@ export async function joinCluster(
   } finally {
     await rm(directory, { recursive: true, force: true });
   }
+}
+
+/** `mokv dev` is the default only for its own nodes, so the joined node needs its credentials passed on. */
+function devCredentials({ security }: ResolvedConnection): InheritedFlags {
+  const settings = Object.entries(security).flatMap(([name, setting]) =>
+    typeof setting === 'object' && setting.source === devSource ? [[name, setting.value]] : [],
+  );
+  return { ...Object.fromEntries(settings), source: devSource };
 }
 
 function parseAddress(address: string): HostPort {

@@ -13,6 +13,7 @@ import {
   skippedKeysHint,
 } from '../../../trees/revert/reversal.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
+import { reportToHost } from '../../framework/command-context.ts';
 import {
   commandAtRoot,
   type FolderContext,
@@ -52,8 +53,8 @@ export async function printExplanation(
   for (const { message, hint } of [...warnings, ...remainder])
     await write(run.stderr, formatStderrMessage(message, hint, run.environment.program));
   for (const { message } of wholePrefix === undefined ? [...warnings, ...remainder] : warnings)
-    run.onReport?.({ type: 'warning', message });
-  if (wholePrefix !== undefined) run.onReport?.({ type: 'remainder', prefix: wholePrefix });
+    reportToHost(run, { type: 'warning', message });
+  if (wholePrefix !== undefined) reportToHost(run, { type: 'remainder', prefix: wholePrefix });
   if (plan.changes.length > 0) return;
   const hint =
     reversal.target &&

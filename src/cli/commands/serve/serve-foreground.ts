@@ -2,14 +2,13 @@ import { isIncompatible } from '../../../client/connection/connection-failure.ts
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withClient, withConnection } from '../../framework/arguments/connection-options.ts';
 import {
   type CommandContext,
   type LocalRun,
   withOptions,
 } from '../../framework/command-context.ts';
 import { printNote } from '../../framework/output/output.ts';
-import { environmentFor } from '../../repl/session/shell-environment.ts';
 import type { NodeFlags } from '../shared/nodes/child-node.ts';
 import { runEmbeddedNode } from '../shared/nodes/embedded-node.ts';
 import { openDashboard, openRepl, requireTerminal } from '../shared/nodes/foreground.ts';
@@ -89,7 +88,12 @@ async function withCredentials(
   const { cert, key, token, tokenFile, access, context: name } = context.environment;
   const isExplicit = (cert ?? key ?? token ?? tokenFile ?? access ?? name) !== undefined;
   if (isExplicit || !(await areCredentialsRejected(context))) return context;
-  return root && { ...context, environment: environmentFor(context.environment, root) };
+  return (
+    root && {
+      ...context,
+      environment: withConnection(context.environment, { ...root, source: 'embedded node' }),
+    }
+  );
 }
 
 async function areCredentialsRejected(context: CommandContext): Promise<boolean> {

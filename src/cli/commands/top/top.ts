@@ -20,13 +20,15 @@ import {
   printOnce,
   type TextOptions,
 } from '../../../tui/text/run-text.ts';
-import { withMonitoringClient } from '../../framework/arguments/connection-options.ts';
+import {
+  withConnection,
+  withMonitoringClient,
+} from '../../framework/arguments/connection-options.ts';
 import { flag, type OptionsOf, parseDuration } from '../../framework/arguments/flags.ts';
 import { defineCommand, type OutputOptions, type Run } from '../../framework/command-context.ts';
 import type { Environment } from '../../framework/environment.ts';
 import { colorLevel } from '../../framework/output/color.ts';
 import { isJson, write } from '../../framework/output/output.ts';
-import { shellEnvironment } from '../../repl/session/shell-environment.ts';
 import { dashboardSchema } from './top-schema.ts';
 
 const limits = { intervalMsMin: 500, intervalMsMax: 3_600_000 } as const;
@@ -210,7 +212,7 @@ async function showScreen(
     import('../../../tui/run-screen.tsx'),
     import('../../repl/dashboard-shell.ts'),
   ]);
-  const environment = await shellEnvironment(run.environment, run.options);
+  const environment = withConnection(run.environment, run.options);
   const shell = await openCommandShell({ ...run, environment, signal });
   const { dashboardHost: host } = run;
   if (host !== undefined && 'welcome' in host) {

@@ -4,7 +4,6 @@ import { hasKey, peek } from '../../../client/keys/read-keys.ts';
 import type { WatchMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { LinkedAbortController } from '../../../shared/async/abort.ts';
-import { hintOf } from '../../../shared/errors.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { formatTtl } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -20,10 +19,8 @@ import {
 import {
   createKeyFilter,
   describeSelection,
-  isInteractiveRun,
   parsePrefixSelection,
   patternAsPrefixError,
-  patternHint,
   prefixArgument,
   type Selection,
   selectionFlags,
@@ -33,7 +30,6 @@ import { keepChildrenFlag } from '../../framework/arguments/program-arguments.ts
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { ReportedExit } from '../../framework/exit-codes.ts';
 import { noteWriter, printNote, write } from '../../framework/output/output.ts';
-import { warnOrRefuse } from '../../framework/safety.ts';
 import { ChangePrinter } from '../shared/keys/change-printer.ts';
 import { connectionListeners } from '../shared/keys/connection-listeners.ts';
 import { recordFlags, recordFormats } from '../shared/keys/record-printer.ts';
@@ -99,7 +95,13 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
   await withClient(run, async (client, call) => {
     // Watches have no deadline, so start with a read that times out if the cluster is unreachable.
     const isUsed = await hasKey(client, range, call);
-    if (!isUsed && options.match === undefined) checkPrefix(run, argument);
+    if (
+      !isUsed &&
+      options.match === undefined &&
+      options.prefix !== true &&
+      argument?.includes('*')
+    )
+      throw patternAsPrefixError(run, 'watch', argument);
     const idle = new IdleTimeout(options.idle, async (signal) => {
       const read = { timeoutMs: options.timeout, signal };
       return (await peek(client, range, read)).revision;
@@ -116,18 +118,6 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
     }
   });
   printer.skipped.end();
-}
-
-/**
- * Checks whether a prefix that matches no keys was meant as a glob pattern. Throws if the prefix contains `*` and the
- * command is run interactively. Otherwise, a pattern-like prefix only causes a warning.
- */
-function checkPrefix(run: Run<typeof flags>, argument = ''): void {
-  const error = patternAsPrefixError(run, 'watch', argument);
-  if (argument.includes('*') && isInteractiveRun(run)) throw error;
-  if (patternHint(run, 'watch', argument) === undefined) return;
-  const message = `${quoted(argument)} is a literal prefix, not a pattern`;
-  warnOrRefuse(run, { check: 'literal-wildcard', message, hint: hintOf(error) ?? '' });
 }
 
 interface WatchState {

@@ -101,8 +101,8 @@ async function productionPrompt(run: LocalRun, name: string): Promise<string> {
 
 /** Prompts the user and returns the trimmed input, or undefined at EOF. */
 async function ask(context: CommandContext, prompt: string): Promise<string | undefined> {
-  const { signal } = context;
-  if (context.ask !== undefined) return (await race(signal, context.ask(prompt)))?.trim();
+  const { signal, host } = context;
+  if (host.name === 'dashboard') return (await race(signal, host.ask(prompt)))?.trim();
   const { stdin, stderr } = context;
   const lines = createInterface({ input: stdin, output: stderr, terminal: false });
   try {

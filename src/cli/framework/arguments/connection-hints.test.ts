@@ -64,10 +64,10 @@ it('a usage error of a subcommand points to the help of that subcommand', async 
   expect(stderr).toContain("hint: run 'mokv context import --help'");
 });
 
-it('repl -e does not blame a variable', async () => {
+it('repl -e blames its flag', async () => {
   const words = ['repl', '-e', '127.0.0.1:1', '--insecure', '-c', 'get a'];
   const { stderr } = await runCommand(words, { environment: { home } });
-  expect(stderr).toContain(`connection refused\nhint: ${unreachableHint}\n`);
+  expect(stderr).toContain(`connection refused\nhint: ${unreachableHint} in --endpoints\n`);
 });
 
 it.each([

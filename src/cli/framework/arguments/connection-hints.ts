@@ -72,6 +72,7 @@ function connectionHint(
       .map((key) => variableNames[key]);
     return `${check} in ${name}, or if that cluster no longer exists, run in your shell: unset ${names.join(' ')}`;
   }
+  if (kind !== 'default') return undefined;
   if (what === 'path') return serviceCredentialsHint();
   const isService = defaultCertDir(environment) === systemCertDir;
   return advice`start your node with '${isService ? 'systemctl start mokv' : sh`mokv serve`}'`;

@@ -1,11 +1,11 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type CommandResult, runCommand } from '../../../../test/support/cli/command-run.ts';
 import { FakeServer } from '../../../../test/support/server/fake-server.ts';
-import { environmentFor } from '../../repl/session/shell-environment.ts';
-import { type Environment, readEnvironment } from '../environment.ts';
+import { KvClient } from '../../../client/kv-client.ts';
+import type { Environment } from '../environment.ts';
 
 let home: string;
 let server: FakeServer;
@@ -122,15 +122,31 @@ describe('a context without TLS', () => {
   });
 });
 
-it('REPL flags do not conflict with variables', () => {
-  const variables = { ...readEnvironment(), cert: 'v.pem', insecure: undefined };
-  expect(environmentFor(variables, { insecure: true })).toMatchObject({
-    cert: undefined,
-    insecure: 'true',
+describe("the REPL's connection flags", () => {
+  const repl = (commands: string, flags = '-e SERVER --insecure') =>
+    mokv(`repl ${flags} --commands ${commands.replaceAll(' ', '\t')}`, { endpoints: 'other:1' });
+
+  it('are reported as flags, and override variables', async () => {
+    const { stdout } = await repl('context show');
+    expect(stdout).toMatch(new RegExp(`${server.endpoint}\\s+flag --endpoints`));
+    expect(stdout).not.toContain('MOKV_');
   });
-  expect(environmentFor({ ...variables, insecure: 'true' }, { key: 'f.pem' })).toMatchObject({
-    key: 'f.pem',
-    insecure: undefined,
+
+  it("are overridden by a command's flags, and dropped for its context", async () => {
+    await save(`contexts:\n  lab: { endpoints: ['${server.endpoint}'], insecure: true }\n`);
+    const flags = '-e 127.0.0.1:1 --insecure';
+    for (const commands of ['get a -e SERVER', 'get a -c lab', '.context lab; get a'])
+      expect(await repl(commands, flags), commands).toMatchObject({
+        exit: 0,
+        stdout: expect.stringMatching(/^1$/m),
+      });
+  });
+
+  it('include the timeout, which also applies to exec', async () => {
+    using txn = vi.spyOn(KvClient.prototype, 'txn');
+    await repl('multi; get a; exec', '-e SERVER --insecure --timeout 1h');
+    const { perfDeadline = 0 } = txn.mock.calls[0]?.[1] ?? {};
+    expect(perfDeadline - performance.now()).toBeGreaterThan(3_000_000);
   });
 });
 

@@ -1,5 +1,6 @@
 import { type Command, Option } from 'commander';
 import { type CallLimits, callTimeoutMs } from '../../../client/connection/call-limits.ts';
+import type { InheritedFlags } from '../../../client/contexts/connection-environment.ts';
 import {
   defaultEndpoints,
   type ResolvedConnection,
@@ -16,6 +17,7 @@ import { formatRtt } from '../../../shared/text/quantity.ts';
 import { redactSecrets } from '../../../shared/text/secret-text.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import type { Declaration, Run } from '../command-context.ts';
+import type { Environment } from '../environment.ts';
 import { durationOption, type OptionsOf } from './flags.ts';
 import type { noteFlag } from './write-options.ts';
 
@@ -138,32 +140,25 @@ async function withOpenClient<Result>(
 }
 
 /** Names the client in the Clients view. The commands of a REPL or a dashboard's console share one client. */
-function programOf({ clients, ask, parsed }: Run): string {
-  const shell = ask ? 'top' : 'repl';
-  return `mokv ${clients ? shell : (parsed?.entry?.name ?? '')}`;
+function programOf({ host, parsed }: Run): string {
+  return `mokv ${{ shell: parsed?.entry?.name ?? '', repl: 'repl', dashboard: 'top' }[host.name]}`;
 }
 
 /**
  * Adds a hint that names the flag, variable or context pointing at an unreachable cluster. The client library
  * doesn't have this information.
  */
-async function withConnectionHint(
-  error: unknown,
-  { environment, options, clients }: Run,
-): Promise<unknown> {
+async function withConnectionHint(error: unknown, { environment, options }: Run): Promise<unknown> {
   if (!(error instanceof MokvError)) return error;
   if (error.code !== 'CONFIG' && error.code !== 'UNAVAILABLE') return error;
   const connection = await resolveConnection(environment, options);
-  // Skip the hint in the REPL. The REPL passes its connection flags to commands as environment variables, so the hint
-  // would mention variables that the user never set.
-  if (clients !== undefined && environment.endpoints !== undefined) return error;
   const { noClusterHint } = await import('./connection-hints.ts');
   const hint = noClusterHint(error, connection, environment);
   return hint === undefined ? error : wrapError(error, { hint });
 }
 
 /** The settings that select a cluster and a user. Each is both a flag and an environment variable. */
-export const connectionSettings = [
+const connectionSettings = [
   'context',
   'endpoints',
   'cacert',
@@ -174,9 +169,15 @@ export const connectionSettings = [
   'insecure',
 ] as const;
 
+/** Returns the environment for the commands of a REPL or dashboard that was started with these flags. */
+export function withConnection(environment: Environment, flags: InheritedFlags): Environment {
+  return { ...environment, inherited: [flags, ...(environment.inherited ?? [])] };
+}
+
 /** Returns the client pool key. Commands for the same cluster and user share a client. */
 function poolKey({ environment, options }: Run, monitoring: boolean): string {
-  const values = connectionSettings.map((name) => [environment[name], options[name]]);
+  const layers = [environment, options, ...(environment.inherited ?? [])];
+  const values = layers.map((layer) => connectionSettings.map((name) => layer[name]));
   return JSON.stringify([values, options.addr, options.verbose, options.pin, monitoring]);
 }
 

@@ -83,13 +83,9 @@ describe('a pattern in place of a key or a prefix', () => {
     await expectOfEach(['list *', 'count a*', 'export a*'], { exit: 2, stdout: '', stderr });
   });
 
-  it('is rejected by delete and watch only in interactive use', async () => {
-    const lines = ['watch z* --idle 1ms', 'delete *', 'delete none a/*'];
-    const person = { stdin: 'terminal', isStderrTty: true };
-    await expectOfEach(lines, { exit: 2, stdout: '', stderr }, person);
-    for (const script of [{ stdin: 'terminal' }, { isStderrTty: true }]) {
-      await expectOfEach(lines, { exit: 0, stderr }, script);
-    }
+  it('is rejected by delete and watch if no key has that literal name', async () => {
+    const lines = ['watch z* --idle 1ms', 'delete *', 'delete cd a/*', 'delete --prefix a* -y'];
+    await expectOfEach(lines, { exit: 2, stdout: '', stderr });
     expect(cluster.store.items.size).toBe(5);
   });
 
@@ -98,16 +94,7 @@ describe('a pattern in place of a key or a prefix', () => {
   });
 
   it('is treated literally where that may be intended', async () => {
-    const lines = [
-      'delete z*',
-      'delete a/?',
-      'delete --prefix a* -y',
-      'list z*',
-      'list --prefix a*',
-      'count --prefix a*',
-      'history a*',
-      'watch a/? --idle 1ms',
-    ];
+    const lines = ['delete a/?', 'list z*', 'list --prefix a*', 'count --prefix a*', 'history a*'];
     await expectOfEach(lines, { exit: 0, stderr });
     await expectOfEach(['delete a* --if-exists', 'watch --prefix z* --idle 1ms'], { exit: 0 });
     expect(cluster.store.items.size).toBe(5);

@@ -11,9 +11,9 @@ import {
   literalPrefix,
 } from '../../../shared/keys/key-pattern.ts';
 import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
+import { refusal } from '../../../shared/safety-checks.ts';
 import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { CommandContext } from '../command-context.ts';
 import { type FolderContext, relativeKeyPath } from '../output/key-to-paste.ts';
 import { argument, flag, type OptionsOf } from './flags.ts';
 
@@ -86,6 +86,17 @@ export function parseKeySelection(
   throw new MokvError('USAGE', `${given} cannot be combined with key arguments`);
 }
 
+/** For a command that changes keys: an unset variable in `--prefix "$P"` or `--match "$P*"` must not select them all. */
+export function requireAllFlag(
+  { all }: { readonly all?: boolean | undefined },
+  { range: { prefix }, matching: { match = '*' } }: Selection,
+): void {
+  if (all || prefix || !/^\**(\?\*|\*\??)\**$/.test(match)) return;
+  throw new MokvError('USAGE', 'the prefix or pattern matches every key', {
+    hint: 'check for an unset variable; to select every key, use --all',
+  });
+}
+
 /** Returns a predicate that applies the selection on the client side. */
 export function createKeyFilter({
   range: { prefix = '' },
@@ -149,16 +160,11 @@ function substringHint(place: FolderContext, match: string): string | undefined 
   return `patterns match the entire key; to match a substring, use ${sh`--match=${pattern}`}`;
 }
 
-/** Whether the command is run interactively, rather than by a script that relies on the exit code. */
-export function isInteractiveRun({ stdin, stderr }: CommandContext): boolean {
-  return stdin.isTTY === true && stderr.isTTY === true;
-}
-
 /**
  * Returns true if an argument containing `*` matches no keys literally but does match as a pattern, in which case "not
  * found" would be misleading. Returns false if the check fails, e.g. for a write-only user.
  */
-export async function isMeantAsPattern(
+async function isMeantAsPattern(
   client: KvClient,
   text: string,
   literal: KeyRange,
@@ -191,7 +197,9 @@ export function patternAsPrefixError(
   command: string,
   text: string,
 ): MokvError {
-  return new MokvError('USAGE', `no keys start with the literal prefix ${quoted(text)}`, {
+  return refusal({
+    check: 'literal-wildcard',
+    message: `no keys start with the literal prefix ${quoted(text)}`,
     hint: advice`${patternHint(place, command, text)}; for a literal prefix: ${sh`--prefix=${relativeKeyPath(place, text)}`}`,
   });
 }

@@ -143,14 +143,16 @@ export async function readValue(source: InputContext, input: ValueInput): Promis
   return value;
 }
 
-async function rawValue(
-  source: InputContext,
-  { argument, isLiteral }: ValueInput,
-): Promise<Buffer> {
-  if (argument === undefined || (argument === '-' && !isLiteral)) return readStdin(source);
-  if (isLiteral || !argument.startsWith('@')) return Buffer.from(checkText('the value', argument));
-  if (argument.startsWith('@@')) return Buffer.from(checkText('the value', argument.slice(1)));
-  return readFileValue(argument.slice(1), source.signal);
+/** Whether the argument holds the value, instead of naming stdin or a file. */
+export function isInline({ argument, isLiteral }: ValueInput): boolean {
+  return argument !== undefined && (isLiteral || !/^(-$|@(?!@))/.test(argument));
+}
+
+async function rawValue(source: InputContext, input: ValueInput): Promise<Buffer> {
+  const { argument = '-', isLiteral } = input;
+  if (isInline(input))
+    return Buffer.from(checkText('the value', isLiteral ? argument : argument.replace(/^@/, '')));
+  return argument === '-' ? readStdin(source) : readFileValue(argument.slice(1), source.signal);
 }
 
 async function readStdin({ stdin, signal }: InputContext): Promise<Buffer> {

@@ -62,7 +62,7 @@ export function hasFlag(words: Pick<Words, 'flags'>, ...names: readonly string[]
 }
 
 /** Whether `-h` or `--help` is the only flag. */
-export function isHelpRequest({ flags, unknown }: Words): boolean {
+export function isHelpRequest({ flags, unknown }: Pick<Words, 'flags' | 'unknown'>): boolean {
   const given = unknown.filter(isFlag);
   return (
     flags.length === 0 && given.length > 0 && given.every((word) => /^(-h|--help)$/.test(word))

@@ -1,10 +1,10 @@
 import { InvalidArgumentError } from 'commander';
 import type { Condition, RequestId } from '../../../client/kv-api.ts';
-import { MokvError, messageOf } from '../../../shared/errors.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { parseCounter } from '../../../shared/keys/counter.ts';
 import { splitRequestId } from '../../../shared/keys/request-id.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
-import { flag, parseTtl, parseWholeNumber } from './flags.ts';
+import { flag, parseWholeNumber } from './flags.ts';
 
 /** Makes a write safe to retry. */
 export const requestIdFlag = flag(
@@ -49,13 +49,4 @@ export function parseIncrement(text = '1'): bigint {
   const by = parseCounter(text.replace(/^\+(?=\d)/, ''));
   if (by === undefined) throw new MokvError('USAGE', 'the amount is not a 64-bit integer');
   return by;
-}
-
-/** Parses the TTL of a command in a transaction. Throws USAGE if it is invalid. */
-export function parseOperationTtl(text: string): number {
-  try {
-    return parseTtl(text);
-  } catch (cause) {
-    throw new MokvError('USAGE', 'invalid TTL', { hint: messageOf(cause), cause });
-  }
 }

@@ -138,7 +138,7 @@ async function queryCluster(
   given: Readonly<Record<string, string>>,
   query: (client: KvClient, call: CallLimits) => Promise<Completion>,
 ): Promise<Completion> {
-  const timeout = context.clients === undefined ? limits.clusterMs : limits.clusterInReplMs;
+  const timeout = context.host.name === 'shell' ? limits.clusterMs : limits.clusterInReplMs;
   try {
     // Compute the deadline only after the client library has loaded, because loading it can take longer than the
     // timeout on a busy machine.

@@ -3,6 +3,7 @@ import type { Hint } from '../../../shared/text/hint.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
 import type { CommandContext, LocalRun, OutputFormat, OutputStream } from '../command-context.ts';
+import { reportToHost } from '../command-context.ts';
 
 export const outputFormats = ['plain', 'table', 'json', 'ndjson', 'name', 'raw'] as const;
 
@@ -54,7 +55,7 @@ export async function printResult(run: LocalRun, result: Result): Promise<void> 
 /** Prints requested data, even with --quiet. */
 export function printData(run: LocalRun, result: Result): Promise<void> {
   if (isJson(run.options.output)) return printJson(run, [result.record]);
-  run.onReport?.({
+  reportToHost(run, {
     type: 'result',
     lines: 'lines' in result ? result.lines : result.text.split('\n'),
   });
@@ -84,7 +85,7 @@ export async function printNote(run: LocalRun, note: string, hint?: Hint): Promi
 
 /** Like printNote, but also prints when the output is JSON. */
 export function printWarning(run: LocalRun, warning: string, hint?: Hint): Promise<void> {
-  run.onReport?.({ type: 'warning', message: warning });
+  reportToHost(run, { type: 'warning', message: warning });
   return printMessage(run, warning, hint);
 }
 

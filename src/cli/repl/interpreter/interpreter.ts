@@ -4,12 +4,12 @@ import { formatRtt, formatShortDuration } from '../../../shared/text/quantity.ts
 import { quoted } from '../../../shared/text/quoted.ts';
 import {
   hasBareJson,
-  hasShellCharacter,
   maskedWordsOf,
   splitTyped,
   withoutRepeat,
   wordsOf,
 } from '../../../terminal/shell-words.ts';
+import { lostQuotesError } from '../../advice/lost-quotes.ts';
 import { run } from '../../dispatch.ts';
 import { commandIndex } from '../../framework/arguments/command-name.ts';
 import { findCommand } from '../../framework/command-context.ts';
@@ -42,16 +42,10 @@ export async function runInteractiveLine(
   session.signal = signal;
   const { commands, pipe } = splitTyped(text);
   const words = wordsOf(commands);
-  if (hasBareJson(text, commands)) {
-    const hint = `wrap the JSON in single quotes, e.g. '{"a":1}'`;
-    return fail(
-      session,
-      new MokvError('USAGE', 'unquoted JSON would lose its double quotes', { hint }),
-    );
-  }
   try {
+    if (hasBareJson(text, commands)) throw lostQuotesError();
     if (text.includes('\n')) checkCommandNames(session, words);
-    await checkShellSyntax(session.context, maskedWordsOf(commands), 'typed');
+    await checkShellSyntax(session.context, maskedWordsOf(commands));
   } catch (error) {
     return fail(session, error);
   }
@@ -103,9 +97,12 @@ export async function runScriptText(
 ): Promise<number> {
   const outerLine = session.scriptLine;
   return runScript(chunks, {
-    run: ({ commands, masked, line }) => {
+    run: ({ commands, masked, losesQuotes, line }) => {
       if (!isTyped) session.scriptLine = line;
-      return checkShellSyntax(session.context, masked, 'script')
+      const checked = losesQuotes
+        ? Promise.reject(lostQuotesError())
+        : checkShellSyntax(session.context, masked);
+      return checked
         .then(
           () => runInSequence(session, commands, session.signal),
           (error: unknown) => {
@@ -148,7 +145,7 @@ function keyOf(session: Session, words: readonly string[]): string | undefined {
   if (session.isInTransaction || timing === 'on' || readonly === 'on') return undefined;
   const [first = '', key] = words;
   const entry = findCommand(session.options.context, first.toLowerCase());
-  const isSimple = words.every((word) => !word.startsWith('-')) && !hasShellCharacter(key ?? '');
+  const isSimple = words.every((word) => !word.startsWith('-'));
   return isSimple && entry?.singleKeyArguments === words.length - 1 ? key : undefined;
 }
 

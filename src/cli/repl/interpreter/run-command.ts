@@ -53,8 +53,7 @@ export async function runCommand(
     return runNative(session, await parse(session, translation.words));
   session.rejectIfReadOnly(words[start] ?? '');
   const operations = await Promise.all(translation.operations.map((one) => parse(session, one)));
-  await session.transactions.run(session.context, operations);
-  return 0;
+  return session.transactions.run(session.context, operations);
 }
 
 /** Falls back to the command that a folder command hides, as `ls` hides `list`, if it accepts more of the flags. */
@@ -91,7 +90,8 @@ async function runNative(session: Session, parsed: ParsedCommand): Promise<numbe
     return runParsed(session, { ...context, folder: session.folder }, parsed);
   const isChange = session.transactions.commitsChanges(words) || traits.changesData;
   if (isChange) session.rejectIfReadOnly(name);
-  if (await session.transactions.handle(context, parsed)) return 0;
+  const handled = await session.transactions.handle(context, parsed);
+  if (handled !== undefined) return handled;
   // Cancel a read when the pipe's consumer (such as head) exits early. Writes run to completion.
   const readerExited = isChange ? undefined : session.output.pipe?.ended;
   using interruption = new LinkedAbortController(

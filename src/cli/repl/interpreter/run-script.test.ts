@@ -158,7 +158,8 @@ describe('a script', () => {
     ['.readonly on; --server-name get set a 2', 'read-only'],
     ['multi; set a 2; .readonly on; EXEC', 'read-only'],
     ['multi\nset a 2\nSETNX b 1\nexec', 'transaction discarded'],
-    ['mset a 2 --dry-run', 'is not allowed in a transaction'],
+    ['mset a 2 --if-absent', 'is not allowed in a transaction'],
+    ['mset a 2 --dry-run', "unknown option '--dry-run'"],
     ['multi\nsett a 2\nexec', 'unknown command "sett"'],
   ])('rejects %j and sends nothing', async (script, stderr) => {
     expect(await repl(['--continue', '-c', script], {})).toEqual({

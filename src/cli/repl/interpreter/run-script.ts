@@ -1,6 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { decodeLines } from '../../../shared/formats/text.ts';
 import {
+  hasBareJson,
   maskedWordsOf,
   type SplitText,
   splitText,
@@ -87,10 +88,10 @@ function countConcurrent(
   { continueOnError, keyOf }: ScriptRun,
 ): number {
   const keys = new Set<string>();
-  for (const { commands, open } of continueOnError ? entries : []) {
+  for (const { commands, open, losesQuotes } of continueOnError ? entries : []) {
     const [words = [], ...others] = commands;
     const key = open === undefined && others.length === 0 ? keyOf(words) : undefined;
-    if (key === undefined || keys.has(key)) break;
+    if (key === undefined || losesQuotes || keys.has(key)) break;
     keys.add(key);
   }
   return Math.max(keys.size, 1);
@@ -100,6 +101,8 @@ interface ScriptEntry {
   readonly commands: readonly (readonly string[])[];
   /** `commands` with quoted characters masked; see `maskedWordsOf`. */
   readonly masked: readonly (readonly string[])[];
+  /** Whether the entry has unquoted JSON. */
+  readonly losesQuotes: boolean;
   /** The unterminated quote at the end of the script, if any. Set only on the last entry. */
   readonly open: SplitText['open'];
   /** The entry's first line number (1-based). */
@@ -125,18 +128,25 @@ async function* readEntries(
       // Normalize CRLF and CR to LF after a continuation backslash. Line endings inside quotes are preserved.
       if (open === '\\') pending[pending.length - 1] = text.replace(lineEnd, '\n');
       if (open !== undefined) continue;
-      entries.push(toEntry(split, line - pending.length + 1));
+      entries.push(toEntry(pending, split, line));
       pending = [];
       chars = 0;
     }
     yield entries;
   }
   if (pending.length === 0) return;
-  yield [toEntry(splitLines(pending), line - pending.length + 1)];
+  yield [toEntry(pending, splitLines(pending), line)];
 }
 
-function toEntry({ commands, open }: SplitText, line: number): ScriptEntry {
-  return { commands: wordsOf(commands), masked: maskedWordsOf(commands), open, line };
+function toEntry(lines: readonly string[], split: SplitText, lastLine: number): ScriptEntry {
+  const { commands, open } = split;
+  return {
+    commands: wordsOf(commands),
+    masked: maskedWordsOf(commands),
+    losesQuotes: hasBareJson(lines.join(''), commands),
+    open,
+    line: lastLine - lines.length + 1,
+  };
 }
 
 const lineEnd = /\r?\n$|\r$/;

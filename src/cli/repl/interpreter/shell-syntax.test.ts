@@ -9,17 +9,11 @@ import {
 } from '../../../terminal/shell-words.ts';
 import { checkShellSyntax } from './shell-syntax.ts';
 
-/** Returns the check that refuses the line in strict mode, when it is typed and in a script. */
-function verdicts(line: string): Promise<string[]> {
-  const commands = maskedWordsOf(splitText(line).commands);
-  const context = commandContext([], { environment: { strict: 'true' } });
-  return Promise.all(
-    (['typed', 'script'] as const).map((source) =>
-      checkShellSyntax(context, commands, source).then(
-        () => 'ok',
-        (error) => error.metadata.check,
-      ),
-    ),
+/** Returns the check that refuses the line. */
+function verdict(line: string): Promise<string> {
+  return checkShellSyntax(commandContext(), maskedWordsOf(splitText(line).commands)).then(
+    () => 'ok',
+    (error) => error.metadata.check,
   );
 }
 
@@ -31,10 +25,12 @@ it.each([
   ...[
     ...standalone.map((operator) => `delete a ${operator} b`),
     'delete a&&get b',
-    'delete a& get b',
     "delete 'a'&& get b",
     'delete a -m why&& get b',
     'delete | cat',
+    'delete a &',
+    'set a 1 && set b 2',
+    'exists a && delete b',
     'delete -qy a && get b',
     'delete -- a > b',
     '2 mokv -q DEL a && get b',
@@ -42,22 +38,15 @@ it.each([
   ...[
     ...attached.map((operator) => `delete a ${operator} b`),
     'delete job& other',
+    'delete a& get b',
+    'delete a|./filter b',
+    'delete user|a user|b',
     'delete a|grep b',
-    'delete a &',
-    'delete a>out',
-    'delete -y --prefix $(x)',
-    'MSET a 1 > out',
-    'kv put >out',
-    'rename a >out',
-    'incr n>/dev/null',
-    'set $(cat f)',
-    'set a 1 && set b 2',
-    'exists a && delete b',
-    'user add >out',
+    'set k $(cat f)',
   ].map((line) => [line, 'shell-syntax']),
 ])('reports %s as %s, also as the history file joins it', async (line, check) => {
   const shown = joinLines(`get x\n${line}`);
-  for (const text of [line, shown]) expect(await verdicts(text), text).toEqual([check, check]);
+  for (const text of [line, shown]) expect(await verdict(text), text).toBe(check);
 });
 
 it.each([
@@ -70,14 +59,12 @@ it.each([
   'MSET a && b ||',
   'kv put op &',
   'gossip event deploy &&',
-  'delete user|a user|b',
+  'delete user|1 user|2',
   'set a->b 1',
+  'set job& 1',
+  'delete job&',
   'get &&',
-])('accepts %s only in a script', async (line) => {
-  expect(await verdicts(line)).toEqual(['shell-syntax', 'ok']);
-});
-
-it.each([
+  'get a|b c|d',
   'set url http://h/?a=1&b=2',
   'delete /p?a=1&b=2 other',
   'set html <b>x</b>',
@@ -87,7 +74,7 @@ it.each([
   `delete '&&' ">" \\| \\$(x)`,
   joinCommands([['delete', ...operators, 'a|b']]),
 ])('accepts %s', async (line) => {
-  expect(await verdicts(line)).toEqual(['ok', 'ok']);
+  expect(await verdict(line)).toBe('ok');
 });
 
 it('does not quote operators in the history file', () => {
@@ -97,18 +84,25 @@ it('does not quote operators in the history file', () => {
 describe('a script', () => {
   const node = nodeForEachTest();
 
-  it('accepts keys that look like shell syntax, with a warning', async () => {
-    const stdin = 'set job& 1\nset job| 2\nset other 3\ndelete job| other -q\n';
-    const { exit, stderr } = await node.run('repl', { stdin });
-    expect([exit, stderr.match(/\[shell-syntax\]/g)?.length]).toEqual([0, 3]);
-    expect((await node.run('list --values')).stdout).toBe('job&\t1\n');
+  it('writes a key that looks like shell syntax, but deletes several only if they are quoted', async () => {
+    const stdin = 'set job& 1\nset other 2\ndelete job& other\n';
+    expect((await node.run('repl --strict', { stdin })).stderr).toMatch(
+      /^mokv: line 3: .*\[shell-syntax\]/,
+    );
+    expect((await node.run('list')).stdout).toBe('job&\nother\n');
+    await node.run('repl', { stdin: "delete 'job&' other" });
+    expect((await node.run('list')).stdout).toBe('');
   });
 
-  it('accepts them in strict mode only if they are quoted', async () => {
-    const stdin = "set job& 1\nset job| 2 --strict\nset 'task&' 3\n";
-    expect((await node.run('repl --strict --continue', { stdin })).exit).toBe(2);
-    expect((await node.run('list --values')).stdout).toBe('task&\t3\n');
-  });
+  it.each(['repl', 'repl --continue', 'batch'])(
+    '%s refuses JSON that would lose its quotes',
+    async (line) => {
+      const stdin = `set a '{"a":1}'\nset b {"b":1}\n`;
+      const stderr = expect.stringMatching(/line 2: .*\[lost-quotes\]/);
+      expect(await node.run(line, { stdin })).toMatchObject({ exit: 2, stderr });
+      expect((await node.run('list --values')).stdout).toBe('a\t{"a":1}\n');
+    },
+  );
 
   it('runs neither a rejected line nor its transaction', async () => {
     const stdin =

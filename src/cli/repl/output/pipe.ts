@@ -1,10 +1,13 @@
 import { PassThrough } from 'node:stream';
 import { variableNames } from '../../../client/contexts/connection-environment.ts';
+import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import type { Sourced } from '../../../client/contexts/resolve-security.ts';
 import { LinkedAbortController } from '../../../shared/async/abort.ts';
 import { withCtrlCIntercepted } from '../../../supervisor/process/intercept-signal.ts';
 import { Launcher } from '../../../supervisor/process/launcher.ts';
 import { runChild } from '../../../supervisor/process/run-child.ts';
 import type { CommandContext, OutputStream } from '../../framework/command-context.ts';
+import type { Environment } from '../../framework/environment.ts';
 import { noteWriter } from '../../framework/output/output.ts';
 
 /** The write end of a pipe to the program after a `|`. */
@@ -46,9 +49,7 @@ export async function runPipe(
 ): Promise<number> {
   const input = new PassThrough();
   const ended = new AbortController();
-  // Export the connection settings so that `| xargs mokv delete` targets the REPL's cluster, not the default cluster.
-  const keys = Object.keys(variableNames) as (keyof typeof variableNames)[];
-  const variables = Object.fromEntries(keys.map((key) => [variableNames[key], environment[key]]));
+  const variables = await connectionVariables(environment);
   const child = { words: ['/bin/sh', '-c', script], variables, input };
   await using launcher = output && (await Launcher.open(signal, { report: noteWriter(output) }));
   const captured = output && launcher?.start({ ...child, output, end: signal }).exited;
@@ -60,4 +61,29 @@ export async function runPipe(
   await Promise.allSettled([fed, program]);
   const exit = await program;
   return (await fed) || exit;
+}
+
+/** Returns the variables that make `| xargs mokv delete` use the REPL's cluster and user, and no others. */
+async function connectionVariables(
+  environment: Environment,
+): Promise<Record<string, string | undefined>> {
+  const { context, endpoints, security } = await resolveConnection(environment, {});
+  const settings: Partial<Record<string, Sourced<unknown> | string>> = {
+    ...security,
+    context,
+    endpoints,
+    tokenFile: 'token' in security ? security.token : undefined,
+    token: undefined,
+    insecure: 'source' in security ? { value: true, source: security.source } : undefined,
+  };
+  const used = Object.values(settings).map((one) => typeof one === 'object' && one.source);
+  return Object.fromEntries(
+    Object.entries(variableNames).map(([key, name]) => {
+      if (key === 'certDir' || key === 'configHome' || used.includes(`env ${name}`))
+        return [name, Reflect.get(environment, key)];
+      const setting = settings[key];
+      const isOwn = typeof setting === 'object' && !/^(default|context |env )/.test(setting.source);
+      return [name, isOwn ? `${setting.value}` : undefined];
+    }),
+  );
 }

@@ -1,19 +1,12 @@
-import { checkKey } from '../../../shared/keys/check-key.ts';
 import { escapePattern } from '../../../shared/keys/key-pattern.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 import { splitPath } from '../../../terminal/key-path.ts';
 import { treePrefix } from '../../../trees/tree-prefix.ts';
 import { checkFolderIsKnown, checkPath } from '../../advice/check-path.ts';
 import { placeholderOf } from '../../framework/arguments/flags.ts';
-import {
-  type CommandContext,
-  type LocalRun,
-  type ParsedCommand,
-  withOptions,
-} from '../../framework/command-context.ts';
+import { type LocalRun, type ParsedCommand, withOptions } from '../../framework/command-context.ts';
 import type { FolderContext } from '../../framework/output/key-to-paste.ts';
 import { writeLines } from '../../framework/output/output.ts';
-import type { KeyOperation } from '../../framework/traits.ts';
 
 type Kind = 'key' | 'prefix' | 'pattern' | 'tree';
 
@@ -103,20 +96,6 @@ function targetsAllKeys(
     traits.keyArgument !== 'optional' &&
     placeholders.some((one) => kinds[one] === 'key' || one === 'tree');
   return !needsKey || (options.all ?? options.match ?? options.undo) !== undefined;
-}
-
-/** Resolves the keys of operations being queued in a transaction. */
-export function resolveKeys(
-  context: CommandContext,
-  operations: readonly KeyOperation[],
-): { readonly resolved: readonly KeyOperation[]; readonly summary: readonly string[] } {
-  if (context.folder === undefined) return { resolved: operations, summary: [] };
-  const paths = new PathResolver(context);
-  const resolved = operations.map((one) => ({
-    ...one,
-    key: checkKey(paths.resolveOne('key', one.key)),
-  }));
-  return { resolved, summary: paths.summary() };
 }
 
 /** Resolves one command's paths and records the results for display. */

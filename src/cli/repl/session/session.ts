@@ -8,18 +8,20 @@ import type { HostPort } from '../../../shared/net/host-port.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { withoutRepeat } from '../../../terminal/shell-words.ts';
 import { commandIndex } from '../../framework/arguments/command-name.ts';
+import { withConnection } from '../../framework/arguments/connection-options.ts';
 import { ClientPool } from '../../framework/client-pool.ts';
 import {
   type CommandContext,
   type CommandEntry,
   type CurrentFolder,
+  type Dialogs,
   findCommand,
+  type Host,
   type ParsedCommand,
 } from '../../framework/command-context.ts';
 import type { Environment } from '../../framework/environment.ts';
 import { ShellOutput } from '../output/command-output.ts';
 import { defaultSettings, type Settings } from './settings.ts';
-import { environmentFor } from './shell-environment.ts';
 import { Transactions } from './transaction.ts';
 
 /** Operations on the REPL's terminal. Both return the exit code of `work`, and add to `userWaitMs`. */
@@ -43,6 +45,8 @@ interface SessionOptions {
   /** The address of the node that runs in this process. */
   readonly home?: HostPort | undefined;
   readonly terminal?: SessionTerminal;
+  /** Set if the session is the dashboard's console. */
+  readonly dialogs?: Dialogs;
   readonly trace?: ClientPool['trace'];
   /** Whether commands are entered interactively rather than read from a script. */
   readonly isInteractive: boolean;
@@ -108,7 +112,6 @@ export class Session {
     return {
       prefix: this.#prefix,
       previous: this.#previousPrefix,
-      isTyped: this.#isTyped,
       isUnknown: this.#isFolderUnknown,
       change: (prefix) => {
         this.#previousPrefix = this.#isFolderUnknown ? undefined : this.#prefix;
@@ -188,8 +191,14 @@ export class Session {
       signal: this.signal,
       scriptLine: this.scriptLine,
       clients: this.#clients,
-      lend: this.terminal?.lend,
+      host: this.#host,
     };
+  }
+
+  get #host(): Host {
+    const { dialogs } = this.options;
+    const shared = { isTyped: this.#isTyped, lend: this.terminal?.lend };
+    return dialogs ? { name: 'dashboard', ...shared, ...dialogs } : { name: 'repl', ...shared };
   }
 
   /** The terminal available to the current command. Undefined in scripts and pipelines. */
@@ -221,8 +230,7 @@ export class Session {
   }
 
   async useContext(name: string): Promise<void> {
-    await resolveConnection(this.options.context.environment, { context: name });
-    const environment = environmentFor(this.options.context.environment, { context: name });
+    const environment = withConnection(this.options.context.environment, { context: name });
     this.#connection = await resolveConnection(environment, {});
     this.#environment = environment;
     await this.#clients.close();

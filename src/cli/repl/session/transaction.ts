@@ -1,22 +1,24 @@
 import type { OperationResult } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure, wrapError } from '../../../shared/failures.ts';
-import { checkKey } from '../../../shared/keys/check-key.ts';
 import { valueFields } from '../../../shared/keys/key-json.ts';
-import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
+import { limits } from '../../../shared/keys/size-limits.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { type Line, plain } from '../../../terminal/styled-text.ts';
-import { unknownCommand } from '../../dispatch.ts';
+import { run as runCommand } from '../../dispatch.ts';
 import { confirm } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
-import { isFlag } from '../../framework/arguments/split-words.ts';
 import {
   type CommandContext,
+  isTyped,
+  type LocalRun,
   type ParsedCommand,
+  type Run,
   withOptions,
 } from '../../framework/command-context.ts';
+import { txnUnlessErasing } from '../../framework/empty-values.ts';
 import { AlignedRows } from '../../framework/output/interactive-output.ts';
 import {
   formatResult,
@@ -32,11 +34,7 @@ import {
 } from '../../framework/output/output.ts';
 import { printValue } from '../../framework/output/value-output.ts';
 import type { KeyOperation } from '../../framework/traits.ts';
-import { resolveKeys } from './in-folder.ts';
-
-const limits = {
-  timeoutMs: 5000,
-} as const;
+import { inFolder } from './in-folder.ts';
 
 const transactionKeywords: readonly string[] = ['multi', 'exec', 'discard'];
 
@@ -45,6 +43,8 @@ export class Transactions {
   /** The queued operations, or undefined if no transaction is open. */
   #operations: KeyOperation[] | undefined;
   #hasFailure = false;
+  /** The --timeout of the last queued command. */
+  #timeoutMs = 0;
 
   get isOpen(): boolean {
     return this.#operations !== undefined;
@@ -60,56 +60,58 @@ export class Transactions {
     this.#hasFailure = true;
   }
 
-  /**
-   * Handles `multi`, `exec`, `discard` and the commands between them.
-   * @returns whether the command was handled.
-   */
-  async handle(context: CommandContext, parsed: ParsedCommand): Promise<boolean> {
+  /** Handles `multi`, `exec`, `discard` and the commands between them. Returns undefined for any other command. */
+  async handle(context: CommandContext, parsed: ParsedCommand): Promise<number | undefined> {
     const keyword = parseKeyword(parsed.words);
     const operations = this.#operations;
     if (operations === undefined) {
-      if (keyword === undefined) return false;
+      if (keyword === undefined) return undefined;
       if (keyword !== 'multi') throw notInTransaction(keyword);
       this.#operations = [];
       this.#hasFailure = false;
-    } else if (keyword === undefined || keyword === 'multi') await this.run(context, [parsed]);
+    } else if (keyword === undefined || keyword === 'multi') return this.run(context, [parsed]);
     else if (keyword === 'exec') await this.#commit(context, operations);
     else this.#operations = undefined;
-    return true;
+    return 0;
   }
 
   /** After a rejected command, a script fails. A user may have retyped the command, and is asked instead. */
   async #commit(context: CommandContext, operations: readonly KeyOperation[]): Promise<void> {
-    const canAsk = this.#hasFailure && context.folder?.isTyped && context.stdin.isTTY;
+    const canAsk = this.#hasFailure && isTyped(context) && context.stdin.isTTY;
     if (canAsk && hasWrite(operations)) await confirmCommit(context, operations.length);
     this.#operations = undefined;
     if (this.#hasFailure && !canAsk) throw discardedError();
-    await execute(context, operations);
+    await execute(withOptions(context, { timeout: this.#timeoutMs }), operations);
   }
 
   /**
    * Adds all of the commands to the open transaction, or none on error. If no transaction is open, runs them as their
-   * own transaction.
+   * own transaction. Returns the exit code.
    */
-  async run(context: CommandContext, commands: readonly ParsedCommand[]): Promise<void> {
-    const isTyped = context.folder?.isTyped;
+  async run(context: CommandContext, commands: readonly ParsedCommand[]): Promise<number> {
     const operations = [...(this.#operations ?? [])];
     const reply = ['queued'];
     for (const parsed of commands) {
-      const { resolved, summary } = resolveKeys(context, await operationsOf(context, parsed));
-      operations.push(...resolved);
-      if (isTyped) reply.push(...summary);
-      else if (hasWrite(resolved)) await writeLines(context.stderr, summary);
+      const queued = withQueueAction(parsed, (run, added) => {
+        operations.push(...added);
+        this.#timeoutMs = run.options.timeout;
+        if (isTyped(run)) reply.push(...(run.resolvedKeys?.splice(0) ?? []));
+      });
+      const exit = await runCommand(context, context.folder ? inFolder(queued) : queued);
+      if (exit === 0) continue;
+      this.noteFailure();
+      return exit;
     }
-    if (operations.length > sharedLimits.txnListMax) {
-      const message = `a transaction can have at most ${sharedLimits.txnListMax} operations`;
+    if (operations.length > limits.txnListMax) {
+      const message = `a transaction can have at most ${limits.txnListMax} operations`;
       throw new MokvError('USAGE', message, {
         hint: "use 'batch' to run any number of operations non-atomically",
       });
     }
-    if (!this.isOpen) return execute(context, operations);
-    this.#operations = operations;
-    if (isTyped) await writeLines(context.stderr, [reply.join('  ')]);
+    if (this.isOpen) this.#operations = operations;
+    else await execute(withOptions(context, { timeout: this.#timeoutMs }), operations);
+    if (this.isOpen && isTyped(context)) await writeLines(context.stderr, [reply.join('  ')]);
+    return 0;
   }
 }
 
@@ -140,36 +142,41 @@ function discardedError(): MokvError {
   return new MokvError('USAGE', 'transaction discarded because one of its commands was rejected');
 }
 
-async function operationsOf(
-  context: CommandContext,
+/** Replaces only the command's action, so that it is parsed and checked as it would be on its own. */
+function withQueueAction(
   parsed: ParsedCommand,
-): Promise<KeyOperation[]> {
-  const { traits, flags, operands, literals = [], unknown } = parsed;
-  const { transaction } = traits;
-  if (!parsed.entry && !parseKeyword(parsed.words)) throw unknownCommand(context, parsed.name);
-  const names = new Set(flags.map(({ option }) => option.long ?? ''));
-  const isSupported =
-    names.size <= 1 && [...names].every((name) => transaction?.flags?.includes(name));
-  if (!transaction || !isSupported || unknown.some(isFlag)) throw unsupportedOperationError(parsed);
-  // Commander takes a negative number for an unknown flag if the command has -0, which a transaction does not support.
-  const all = operands.toSpliced(operands.length - literals.length, 0, ...unknown);
-  const operations = await transaction.operations({ ...parsed, operands: all }, context);
-  if (operations.length === 0) throw unsupportedOperationError(parsed);
-  return operations.map((one) => ({ ...one, key: checkKey(one.key) }));
+  queue: (run: Run, operations: readonly KeyOperation[]) => void,
+): ParsedCommand {
+  const { entry, declaration, flags, words } = parsed;
+  // Running an unknown command only reports it.
+  if (entry === undefined && !parseKeyword(words)) return parsed;
+  const transaction = declaration?.transaction;
+  const supported = ['--strict', ...(transaction?.flags ?? [])];
+  if (!transaction || flags.some(({ option }) => !supported.includes(option.long ?? '')))
+    throw unsupportedOperationError(parsed);
+  const action = async (run: LocalRun, ...values: unknown[]): Promise<void> => {
+    const operations = await transaction.operations(run, ...values);
+    if (operations.length === 0) throw unsupportedOperationError(parsed);
+    // Every command with a transaction form connects to a cluster.
+    queue(run as Run, operations);
+  };
+  return { ...parsed, declaration: { ...declaration, action } };
 }
 
-function unsupportedOperationError({ name, traits }: ParsedCommand): MokvError {
-  const what = `${traits.transaction ? 'this form of ' : ''}${quoted(name ?? '')}`;
+function unsupportedOperationError({ name, declaration }: ParsedCommand): MokvError {
+  const what = `${declaration?.transaction ? 'this form of ' : ''}${quoted(name ?? '')}`;
   return new MokvError('USAGE', `${what} is not allowed in a transaction`, {
     hint: "only get, set, delete, incr and ttl --set are supported; use 'txn' for conditions",
   });
 }
 
 /** Sends the operations and prints the result of each. */
-async function execute(context: CommandContext, success: readonly KeyOperation[]): Promise<void> {
+async function execute(context: Run, success: readonly KeyOperation[]): Promise<void> {
   if (success.length === 0) return;
-  const run = withOptions(context, { timeout: limits.timeoutMs });
-  const { results } = await withClient(run, (client, call) => client.txn({ success }, call));
+  const transaction = { compares: [], success, failure: [] };
+  const { results } = await withClient(context, (client, call) =>
+    txnUnlessErasing(client, transaction, call),
+  );
   const { show, columns = 80 } = context.stdout;
   const isShown = show !== undefined && context.environment.output === undefined;
   const rows = isShown ? new AlignedRows({ show, columns }, context.signal) : undefined;

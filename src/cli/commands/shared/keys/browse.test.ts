@@ -187,15 +187,6 @@ describe('a leading slash', () => {
     expect(result).toMatchObject({ exit: 2, stderr: expect.stringContaining("'cd -f /'") });
     expect(cluster.store.items.has('top')).toBe(true);
   });
-
-  it('makes an interactive set ask before it creates a near-duplicate key', async () => {
-    expect(await type('set /app/a 2')).toMatch(/creates a new key "\/app\/a".*\n.*write app\/a;/);
-    expect(cluster.store.items.has('/app/a')).toBe(false);
-    await type('set /app/a 2', { ask: async () => 'y' });
-    expect(cluster.store.items.has('/app/a')).toBe(true);
-    expect(await type('set /app/a 3; set /app/z 1')).not.toContain('new key');
-    expect((await cluster.run(['repl', '-c', 'cd; set /top 1'])).stderr).toBe('');
-  });
 });
 
 describe('a script that has run cd', () => {

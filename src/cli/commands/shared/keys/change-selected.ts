@@ -7,10 +7,15 @@ import { formatKeySamples } from '../../../../shared/keys/key-samples.ts';
 import { limits } from '../../../../shared/keys/size-limits.ts';
 import { count } from '../../../../shared/text/quantity.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
-import { warnIfRestricted } from '../../../advice/restricted-reads.ts';
+import { type allowPartialFlag, requireWholeRange } from '../../../advice/restricted-reads.ts';
 import { type ConfirmOptions, confirm } from '../../../framework/arguments/confirm.ts';
 import { withTransferClient } from '../../../framework/arguments/connection-options.ts';
-import { describeSelection, type Selection } from '../../../framework/arguments/key-selection.ts';
+import type { OptionsOf } from '../../../framework/arguments/flags.ts';
+import {
+  describeSelection,
+  type Selection,
+  watchedRange,
+} from '../../../framework/arguments/key-selection.ts';
 import type { Run } from '../../../framework/command-context.ts';
 import { createProgress } from '../../../framework/output/progress.ts';
 
@@ -28,13 +33,13 @@ interface Change {
  * deleted in the meantime aren't counted.
  */
 export async function changeSelected(
-  run: Run<ConfirmOptions>,
+  run: Run<ConfirmOptions & OptionsOf<typeof allowPartialFlag>>,
   { selection, buildPrompt, buildOperation, done }: Change,
 ): Promise<{ readonly changed: number; readonly revision: number }> {
-  const restriction = warnIfRestricted(
+  const restriction = requireWholeRange(
     run,
-    selection.range,
-    `keys that you cannot read will not be ${done}`,
+    watchedRange(selection),
+    `others would not be ${done}`,
   );
   const { keys, ...listed } = await withTransferClient(run, (client, call) =>
     selectedKeys(client, selection, { ...call, ...restriction }),

@@ -12,6 +12,7 @@ import { checkPath } from '../../../advice/check-path.ts';
 import { slashHint } from '../../../advice/slash-hint.ts';
 import { argument } from '../../../framework/arguments/flags.ts';
 import type { LocalRun } from '../../../framework/command-context.ts';
+import { isTyped } from '../../../framework/command-context.ts';
 import { type FolderContext, relativeKeyPath } from '../../../framework/output/key-to-paste.ts';
 import { printWarning } from '../../../framework/output/output.ts';
 import type { Traits } from '../../../framework/traits.ts';
@@ -62,7 +63,7 @@ export async function findFolder(
   // Always allow moving to a parent folder, even if the cluster is down or the keys were deleted.
   const isAncestor = run.folder?.prefix.startsWith(prefix) && /^\.[./]*$/.test(path);
   if (prefix === '' || isAncestor || (await hasKey(client, { prefix }, read))) return prefix;
-  if (path !== '/' || !run.folder?.isTyped) return undefined;
+  if (path !== '/' || !isTyped(run)) return undefined;
   await printWarning(run, 'no key starts with "/"; using the root (~) instead');
   return '';
 }

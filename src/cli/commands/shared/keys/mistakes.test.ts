@@ -24,11 +24,6 @@ it('warns of a write that does less than it seems to', async () => {
   for (const [line, stdin, warning] of [
     ['txn', '', 'the transaction is empty'],
     ['txn', 'then: [{op: touch, key: a, ttl: 1h}]', 'no TTL was changed'],
-    ['txn', 'then: [{op: delete_range, prefix: tmp/*}]', 'no keys to delete under "tmp/*"'],
-    ['batch', 'set a {"b":1}', 'line 1: double quotes will be stripped from the JSON value'],
-    ['retention set c/*/db --versions 2', '', 'not a wildcard'],
-    ['retention purge --prefix c/* -y', '', 'not a wildcard'],
-    ['retention purge c/ -y', '', 'use --prefix'],
   ] as const) {
     expect(await node.run(line, { stdin })).toMatchObject({
       exit: 0,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isMarker } from './marker-keys.ts';
+import { isGuarded } from '../../../framework/empty-values.ts';
 import { parseOperation, parseTransaction } from './parse-operation.ts';
 
 describe('an operation', () => {
@@ -14,7 +14,13 @@ describe('an operation', () => {
     ],
     [
       { op: 'set', key: 'a', if_absent: true },
-      { type: 'set', key: 'a', value: new Uint8Array(0), condition: { type: 'absent' } },
+      {
+        type: 'set',
+        key: 'a',
+        value: new Uint8Array(0),
+        ifEmpty: true,
+        condition: { type: 'absent' },
+      },
     ],
     [
       { op: 'set', key: 'a', value_b64: 'AP8=', ttl: '30s', if_rev: 7, request_id: 'job/2' },
@@ -55,7 +61,6 @@ describe('an operation', () => {
 
   it.each([
     [{ op: 'delete', key: 'a', if_rev: null }, 'if_rev: expected a non-negative integer'],
-    [{ op: 'set', key: 'a', value: null, if_value: 'x' }, 'missing value'],
     [{ op: 'foo' }, 'op: '],
     [{ op: 'get', key: '' }, 'key: key must be 1 to 4096 bytes'],
     [{ op: 'get', key: 'a', vlaue: '1' }, 'Unrecognized key: "vlaue"'],
@@ -102,7 +107,7 @@ describe('a transaction', () => {
     const then = [{ op: 'set', key: 'a', value: null }];
     const when = (exists: string) => parseTransaction({ compares: [{ key: 'a', exists }], then });
     expect(when('false').success).toEqual([{ type: 'set', key: 'a', value: new Uint8Array(0) }]);
-    expect([...when('false').success, ...when('true').success].map(isMarker)).toEqual([
+    expect([...when('false').success, ...when('true').success].map(isGuarded)).toEqual([
       false,
       true,
     ]);

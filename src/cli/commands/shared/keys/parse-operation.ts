@@ -13,7 +13,7 @@ import { limits } from '../../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import { parseTtl } from '../../../framework/arguments/flags.ts';
 import { parseIncrement, parseRequestId } from '../../../framework/arguments/write-options.ts';
-import { missingValueError } from './marker-keys.ts';
+import type { KeyOperation } from '../../../framework/traits.ts';
 
 /** Also accepts numeric strings, because YAML scalars are all parsed as strings. */
 const number = z.preprocess(
@@ -57,14 +57,11 @@ const incr = z.strictObject({
     .union([z.int(), z.string()], { error: 'expected an integer; quote large values' })
     .optional(),
 });
-const range = {
-  prefix: z.string().optional(),
-  from: z.string().optional(),
-  to: z.string().optional(),
-};
+const bound = z.string().min(1, 'an empty bound would not limit the range; omit it').optional();
+const range = { prefix: bound, from: bound, to: bound };
 const deleteRange = z
   .strictObject({ op: z.literal('delete_range'), ...range })
-  .refine((fields) => Boolean(fields.prefix || fields.from || fields.to), {
+  .refine((fields) => (fields.prefix ?? fields.from ?? fields.to) !== undefined, {
     error: 'prefix, from or to is required, to avoid deleting all keys',
   });
 
@@ -101,20 +98,14 @@ const transaction = z.strictObject({
   else: z.array(txnOperationSchema).default([]),
 });
 
-/** An operation outside of a transaction. */
-export type SingleOperation = Exclude<AnyOperation, { readonly type: 'deleteRange' }>;
-
 /** Parses an operation such as `{"op": "set", "key": "a", "value": "1"}`. Throws USAGE if it is malformed. */
-export function parseOperation(document: unknown): SingleOperation {
+export function parseOperation(document: unknown): KeyOperation {
   const fields = parseWithSchema(standaloneSchema, document);
   if (fields.op === 'get' || fields.op === 'touch') return toGetOrTouch(fields);
   const conditions = conditionFields(fields);
   if (fields.op === 'incr') return { ...toIncrement(fields), requestId: fields.request_id };
   if (fields.op === 'delete') return { type: 'delete', key: fields.key, ...conditions };
-  const erasesNothing = fields.if_absent === true || fields.if_rev === 0 || fields.if_value === '';
-  const operation = toSet(fields, erasesNothing);
-  if (operation.ifEmpty && fields.if_value) throw missingValueError(fields.key);
-  return { ...operation, ...conditions };
+  return { ...toSet(fields, false), ...conditions };
 }
 
 /** Parses a transaction: the lists `compares`, `then` and `else`. */
@@ -186,7 +177,7 @@ function toOperation(
   }
 }
 
-function toGetOrTouch(fields: z.output<typeof get> | z.output<typeof touch>): SingleOperation {
+function toGetOrTouch(fields: z.output<typeof get> | z.output<typeof touch>): KeyOperation {
   return fields.op === 'get'
     ? { type: 'get', key: fields.key }
     : { type: 'touch', key: fields.key, ttlMs: fields.ttl ?? 0 };

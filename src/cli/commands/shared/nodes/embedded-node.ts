@@ -1,11 +1,11 @@
 import { LinkedAbortController, onAbort } from '../../../../shared/async/abort.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { formatHostPort } from '../../../../shared/net/host-port.ts';
+import { withConnection } from '../../../framework/arguments/connection-options.ts';
 import type { CommandContext, LocalRun } from '../../../framework/command-context.ts';
 import { ReportedExit } from '../../../framework/exit-codes.ts';
 import { printNote } from '../../../framework/output/output.ts';
 import { withStatusLine } from '../../../framework/output/progress.ts';
-import { environmentFor } from '../../../repl/session/shell-environment.ts';
 import { ChildNode, type NodeFlags } from './child-node.ts';
 import type { StartedNode } from './node-report.ts';
 
@@ -43,9 +43,10 @@ async function runForeground(
   const exited = new AbortController();
   void child.exited.then(() => exited.abort('SIGTERM'));
   using either = new LinkedAbortController(run.signal, exited.signal);
-  const environment = environmentFor(run.environment, {
+  const environment = withConnection(run.environment, {
     endpoints: formatHostPort(node.address),
     insecure: node.isInsecure,
+    source: 'embedded node',
   });
   const exit = await foreground({ ...run, environment, signal: either.signal }, node, child);
   if (exited.signal.aborted && !run.signal.aborted && (await child.exited).isClean)

@@ -9,6 +9,7 @@ import { plain } from '../../../../terminal/styled-text.ts';
 import { valueDiff } from '../../../../terminal/value-diff.ts';
 import type { Plan, PlannedChange } from '../../../../trees/plan/plan.ts';
 import type { LocalRun } from '../../../framework/command-context.ts';
+import { reportToHost } from '../../../framework/command-context.ts';
 import { colorLevel, loadChalk } from '../../../framework/output/color.ts';
 import { isJson, printResult, writeRaw } from '../../../framework/output/output.ts';
 import type { SchemaParts } from '../../../framework/output/schema-parts.ts';
@@ -31,7 +32,7 @@ export async function printPlan(
   showsValues: boolean = run.stdout.isTTY === true,
 ): Promise<void> {
   const { stdout, options, environment } = run;
-  run.onReport?.({ type: 'plan', changes: changes.map(valuesOf) });
+  reportToHost(run, { type: 'plan', changes: changes.map(valuesOf) });
   if (options.quiet || isJson(options.output)) return;
   const paint = await loadChalk(colorLevel(options, environment, stdout));
   const painted = (line: string): string => {

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { nodeForEachTest } from '../../../../../test/support/cli/command-node.ts';
-import { KvClient } from '../../../../client/kv-client.ts';
+import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
+import { KvClient } from '../../client/kv-client.ts';
 
 const node = nodeForEachTest({ sharesClient: true });
 const stored = async () => (await node.run('list --values')).stdout;
@@ -18,7 +18,7 @@ it.each([
   await node.kv.set('m', 'full');
   expect(await node.run(command, { stdin })).toMatchObject({
     exit: 2,
-    stderr: expect.stringContaining('missing value for the key "m"'),
+    stderr: expect.stringContaining('erase the value of the key "m"'),
   });
   expect(await stored()).toBe('m\tfull\n');
 });
