@@ -3,7 +3,6 @@
 #   backup.sh DIRECTORY [HOW-MANY]
 # Intended for a machine outside the cluster. For built-in backups, set backup-dir (see docs/running/backups.md).
 set -euo pipefail
-export MOKV_STRICT=true
 directory=${1:?usage: backup.sh DIRECTORY [HOW-MANY]}
 keep=${2:-7}
 

@@ -9,7 +9,7 @@ period=${PERIOD:-$(date -u +%Y-%m-%dT%H:%M)}
 
 # The first machine to create the key runs the job. Clock skew must be less than one period.
 claim=0
-mokv set "cron/$job/$period" "$(hostname)" --if-absent --ttl 2d --strict -q 2>/dev/null || claim=$?
+mokv set "cron/$job/$period" "$(hostname)" --if-absent --ttl 2d -q 2>/dev/null || claim=$?
 case $claim in
   0) ;;
   4) exit 0 ;;
@@ -19,4 +19,4 @@ case $claim in
     ;;
 esac
 # Wait for the previous period's run, which may still be in progress. The job is terminated if the lock is lost.
-exec mokv lock "cron/$job/lock" --wait 1h --strict -- "$@"
+exec mokv lock "cron/$job/lock" --wait 1h -- "$@"

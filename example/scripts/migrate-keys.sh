@@ -3,7 +3,6 @@
 # FROM and TO are contexts created with 'mokv context add'.
 #   migrate-keys.sh FROM TO PREFIX
 set -euo pipefail
-export MOKV_STRICT=true
 from=${1:?usage: migrate-keys.sh FROM TO PREFIX}
 to=${2:?usage: migrate-keys.sh FROM TO PREFIX}
 prefix=${3:?usage: migrate-keys.sh FROM TO PREFIX}

@@ -4,7 +4,6 @@
 # ./restart-node receives a node name and must return once that node has restarted. For example:
 #   ssh "$1" systemctl restart mokv
 set -euo pipefail
-export MOKV_STRICT=true
 restart=${1:?usage: rolling-restart.sh COMMAND}
 
 mapfile -t nodes < <(mokv member list -o name)

@@ -3,7 +3,6 @@
 # If a concurrent write causes a conflict, the plan is recomputed and retried.
 #   rollout-config.sh DIRECTORY PREFIX
 set -euo pipefail
-export MOKV_STRICT=true
 directory=${1:?usage: rollout-config.sh DIRECTORY PREFIX}
 prefix=${2:?usage: rollout-config.sh DIRECTORY PREFIX}
 attempts=5

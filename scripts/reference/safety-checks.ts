@@ -7,11 +7,11 @@ const listFlags = '`--merge-lists` or `--replace-lists`';
 const descriptions: Record<SafetyCheck, readonly [detects: string, intent: string]> = {
   // Keys
   'empty-input': [
-    '`set` reads an empty value from stdin or a file; `apply` prunes with an empty file, or clears a key that has no value in the file',
+    'A value or a tree would be erased by an empty pipe, file or editor buffer, or by a key without a value',
     "`--allow-empty`, or the value `''`",
   ],
   'flag-as-value': [
-    'A flag lacks its value and consumes the next flag, as in `-m $UNSET --json`',
+    'A flag lacks its value and consumes the next flag, as in `-m $UNSET -c staging`',
     '`--note=--json`',
   ],
   'ignored-condition': [
@@ -21,19 +21,19 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'unused-flag': ['A flag has no effect, such as `ttl --if-rev` without `--set`', 'Omit it'],
   assignment: ['`set a=1 b=2` writes one key, named `a=1`', '`--` before the key'],
   'lost-quotes': [
-    'A value such as `{a:1}` looks like JSON whose quotes the shell removed, or JSON in `batch` would lose them',
-    '`--` before the value; in `batch`, single quotes',
+    'Unquoted JSON in the REPL or `batch` would lose its double quotes',
+    'Single quotes',
   ],
   'broken-json': [
     '`edit` makes a [JSON or YAML document](cli-behavior.md#single-keys) invalid',
     '`--no-validate`',
   ],
   'folder-as-key': [
-    '`delete`, `edit`, `copy`, `rename` or `retention purge` takes a folder such as `a/` for one key',
+    '`delete`, `edit`, `copy`, `rename` or `retention purge` takes a folder such as `a/` for a key that does not exist',
     '`--` before the key; for `delete`, `--if-exists`',
   ],
   'literal-wildcard': [
-    '`delete`, `watch` or `retention` takes a `*` literally',
+    '`delete`, `watch` or `retention` takes a `*` literally, and no key has that name',
     '`--` after the flags; for `watch`, `--prefix`; for `delete`, `--if-exists`',
   ],
   'ambiguous-time': [
@@ -42,7 +42,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   ],
   'clock-skew': ['A time matches several versions, because a clock was wrong', 'Pass a revision'],
   'shell-syntax': [
-    'A word typed in the REPL, or a key that a REPL script writes, looks like shell syntax, such as `job&`',
+    'In the REPL, a `delete` of several keys contains shell syntax, as in `delete a|grep b`',
     'Quote it',
   ],
   'shell-operator': [
@@ -137,27 +137,21 @@ export function safetyChecksPage(): string {
   ]);
   return `# Safety checks
 
-Before it changes anything, mokv checks for calls that are probably accidents. One rule decides what happens then:
+If a command would lose data or give a wrong result, it **refuses** before it changes anything, and its hint says how
+to state that you mean it. \`--yes\` does not. \`edit\`, and some commands that you type in the REPL or the dashboard, ask
+instead. A harmless mistake gets a **warning**, which \`-q\` hides, and \`--strict\` or \`MOKV_STRICT=true\` turns into a
+refusal.
 
-| Kind         | By default                        | In strict mode |
-| ------------ | --------------------------------- | -------------- |
-| wrong result | refuses                           | refuses        |
-| data loss    | continues, and warns despite \`-q\` | refuses        |
-| mistake      | continues, and warns              | refuses        |
+A refusal exits with code 2, and answering no exits with code 9. \`import\`, \`batch\` and REPL scripts keep the writes of
+their other lines. Each message ends with the code of its check in brackets, and a JSON error has it in \`check\`. The
+codes are stable. A node refuses to start by exiting with code 78.
 
-Turn on strict mode in your scripts with \`export MOKV_STRICT=true\`, or pass \`--strict\`. A later release may add
-checks, which strict mode then enforces.
+Two rules apply to every selection of keys:
 
-Only \`edit\` and the writes that you type in the REPL or the dashboard ask whether to continue, unless you pass \`--yes\`
-or \`--no-input\`. If a command overwrites a value after a warning, a hint usually gives the command that undoes the
-write, such as \`mokv revert site/motd --undo 48214\`.
+- A command changes every key only with \`--all\`, so that an unset variable in \`--match "$PREFIX*"\` is harmless.
+- If you may read only some of the keys, a command whose result stands for all of them exits with code 5, unless you
+  pass \`--allow-partial\`. Commands that browse, such as \`list\`, show what you may read and say so.
 
-A refusal exits with code 2, and answering no exits with code 9. Neither changes anything, except that \`import\`,
-\`batch\` and REPL scripts keep the writes of earlier lines. Each message ends with the code of its check in brackets, and
-a JSON error has it in \`check\`. The codes are stable.
-
-A node never asks. It logs a warning, or refuses by exiting with code 78 (\`mokv init\` exits with code 2).
-
-${table(['Code', 'Kind', 'Detects', 'If you mean it'], rows)}
+${table(['Code', 'Action', 'Detects', 'If you mean it'], rows)}
 `;
 }

@@ -49,7 +49,7 @@ export function readEnvironment(): Environment {
   return { ...Object.fromEntries(values), ...readConnectionEnvironment() };
 }
 
-/** Whether safety checks refuse instead of asking or warning. `--strict` sets the variable for its command. */
+/** Whether safety checks always refuse, and never ask or warn. `--strict` sets the variable for its command. */
 export function isStrict({ strict = 'false' }: Environment): boolean {
   return strict === '1' || (strict !== '0' && parseBoolean(strict, variableNames.strict));
 }

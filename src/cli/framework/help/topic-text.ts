@@ -182,11 +182,11 @@ Streaming commands (list, watch, history, export, and get with several keys)
 print one document per line, so large results are not buffered in memory.
 Process them with 'jq .key', or collect them into an array with 'jq -s'.
 
-On a probable mistake, mokv warns and continues. With --strict or
-MOKV_STRICT=true, it exits with code 2 instead. The message ends with the
-check's code, such as [empty-input]; a JSON error has it in "check".
+A call that would lose data or give a wrong result exits with code 2. A harmless
+mistake gets a warning, which --strict turns into an error. The message ends
+with the check's code, such as [empty-input]; a JSON error has it in "check".
 
--q prints only data, errors and warnings of data loss. Color is controlled by
+-q prints only data, errors and important warnings. Color is controlled by
 --color auto|always|never, then by MOKV_NO_COLOR, NO_COLOR, CLICOLOR_FORCE and
 TERM. Progress is shown on stderr, and only on a terminal.
 `;

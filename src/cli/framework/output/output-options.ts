@@ -21,7 +21,7 @@ export function addOutputOptions(command: Command, formats: readonly OutputForma
 
 /** Every command has it, so that a wrapper script can always pass it. */
 export function strictFlag(): Option {
-  const description = 'fail instead of warning about a probable mistake';
+  const description = 'fail instead of warning about a harmless mistake';
   return new Option('--strict', description).helpGroup('Output:');
 }
 
