@@ -65,11 +65,14 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`apply --prune` reads an etcd export that `--limit` truncated',
     'Remove its `more` field',
   ],
-  'partial-rename': ['`revert` deletes renamed keys without restoring the originals', '`--force`'],
+  'partial-rename': [
+    '`revert` discards the keys that `rename` wrote without restoring the originals',
+    '`--force`',
+  ],
 
   // Files
   'empty-backup': [
-    '`revert --from-backup` only deletes keys, because the backup has none of the selected ones',
+    '`revert --from-backup` only deletes keys, because the backup can restore none of the selected ones',
     '`--allow-empty`',
   ],
   'ambiguous-format': [

@@ -1,5 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
+import { markAsRename } from '../../shared/keys/changeset.ts';
 import type { CallOptions, NoteOptions } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 
@@ -11,7 +12,9 @@ import type { KvClient } from '../kv-client.ts';
 export async function inChangeset(
   client: KvClient,
   call: CallOptions,
+  isRename = false,
 ): Promise<CallOptions & NoteOptions> {
   const id = await orFailure(client.newChangeset(call), ['UNIMPLEMENTED', 'PERMISSION_DENIED']);
-  return id instanceof MokvError ? call : { ...call, changeset: id };
+  if (id instanceof MokvError) return call;
+  return { ...call, changeset: isRename ? markAsRename(id) : id };
 }

@@ -12,6 +12,15 @@ export function formatChangesetId(baseRevision: number, suffix: string): string 
   return `${baseRevision}-${suffix}`;
 }
 
+/** Marks the ID of a rename, so that a revert does not undo half of it. A random suffix has only four characters. */
+export function markAsRename(changeset: string): string {
+  return `${changeset}-mv`;
+}
+
+export function isRenameChangeset(changeset = ''): boolean {
+  return /^\d+-.{4}-mv$/.test(changeset);
+}
+
 /** Returns the revision that precedes all of the changeset's writes. */
 export function baseRevisionOf(changeset: string): number {
   return Number.parseInt(changeset, 10);

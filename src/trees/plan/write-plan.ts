@@ -16,6 +16,7 @@ interface Operation {
   /** The number of changes that are already applied. */
   readonly done: number;
   readonly retryHint: string;
+  readonly isRename?: boolean | undefined;
 }
 
 /**
@@ -25,10 +26,10 @@ interface Operation {
 export async function writeParts(
   context: TreeContext,
   parts: readonly Changes[],
-  { total, done, retryHint }: Operation,
+  { total, done, retryHint, isRename }: Operation,
 ): Promise<number> {
   const { client, call, reporter } = context;
-  const write = parts.length > 1 ? await inChangeset(client, call) : call;
+  const write = parts.length > 1 || isRename ? await inChangeset(client, call, isRename) : call;
   const progress = reporter.progress(parts.flat().length);
   let last = 0;
   try {

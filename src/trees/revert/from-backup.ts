@@ -2,10 +2,11 @@ import type { SnapshotOrigin } from '../../api/snapshot-head.ts';
 import type { Item } from '../../client/kv-api.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
+import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import type { TreeContext } from '../context.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isPermanent } from '../read-items.ts';
-import type { Reversal, Scope, Warning } from './reversal.ts';
+import { isRestorable, type Reversal, type Scope, type Warning } from './reversal.ts';
 import { rawNameOf } from './revision-log.ts';
 import { compareWithPresent } from './rewind.ts';
 
@@ -24,11 +25,12 @@ export interface Backup {
 export async function rewindToBackup(
   context: TreeContext,
   scope: Scope,
-  { origin: { revision, timeMs }, clusterId, items }: Backup,
+  { origin: { revision, timeMs }, clusterId, marksLeases, items }: Backup,
 ): Promise<Reversal> {
-  const wanted = new Map(items.map((item) => [rawNameOf(item), item]));
+  const wanted = new Map(items.map((item) => [rawNameOf(item), withRemainingTtl(item)]));
+  const steps = await compareWithPresent(context, scope, wanted, 'in the backup');
   return {
-    steps: await compareWithPresent(context, scope, wanted, 'in the backup'),
+    steps: steps.map((step) => ({ ...step, mayHideLease: !marksLeases })),
     destination: { revision, timeMs, relation: 'at', isBackup: true },
     description: `revert to revision ${revision} of a backup`,
     target: undefined,
@@ -36,6 +38,11 @@ export async function rewindToBackup(
     // The client knows its cluster from the read above.
     warnings: checkCluster(clusterId, context.client.clusterId),
   };
+}
+
+function withRemainingTtl(item: Item): Item {
+  const { expiresAtMs } = item;
+  return expiresAtMs ? { ...item, remainingMs: Math.max(expiresAtMs - unixTimeMs(), 0) } : item;
 }
 
 function checkCluster(source: string, target: string | undefined): Warning[] {
@@ -46,11 +53,12 @@ function checkCluster(source: string, target: string | undefined): Warning[] {
   return [{ message: `the backup is from another cluster (${source}); ${here}` }];
 }
 
-/** Expiring keys don't count, because a revert skips them. Otherwise, one lock would make a backup look complete. */
-export function checkEmptyBackup({ items }: Backup, { changes }: Plan): Risk[] {
-  if (changes.length === 0 || items.some(isPermanent)) return [];
+/** Counts only the keys that a revert restores. Otherwise, one lock would make a backup look complete. */
+export function checkEmptyBackup({ items, marksLeases }: Backup, { changes }: Plan): Risk[] {
+  const counts = marksLeases ? isRestorable : isPermanent;
+  if (changes.length === 0 || items.some((item) => counts(withRemainingTtl(item)))) return [];
   const keys = formatKeyCount(changes.map(({ key }) => key));
-  const message = `the backup has none of the selected keys${items.length > 0 ? ' without a TTL or lease' : ''}, so this only deletes ${keys}`;
+  const message = `the backup has none of the selected keys${items.length > 0 ? ' that can be restored' : ''}, so this only deletes ${keys}`;
   const hint =
     "list its keys with 'mokv export --from-backup FILE'; to delete these, add --allow-empty";
   return [{ check: 'empty-backup', message, hint }];

@@ -1,11 +1,12 @@
 import { rejectIfRestricted } from '../../client/keys/key-range.ts';
 import { peek, type RevisionOrTime } from '../../client/keys/read-keys.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { formatKeySamples } from '../../shared/keys/key-samples.ts';
+import { formatKeyCount, formatKeySamples } from '../../shared/keys/key-samples.ts';
+import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import type { TreeContext } from '../context.ts';
 import { checkSiblings, type SiblingOptions } from '../plan/sibling-trees.ts';
 import { type Backup, checkEmptyBackup, rewindToBackup } from './from-backup.ts';
-import { checkRemainder } from './remainder.ts';
+import { checkRenames, findRemainder, type Remainder } from './remainder.ts';
 import {
   describeScope,
   formatSkippedKey,
@@ -14,9 +15,9 @@ import {
   type RevertContext,
   type RevertPlan,
   type Scope,
-  skippedKeysHint,
+  type SkippedKey,
+  skippedKeyHint,
   type UndoTarget,
-  type Warning,
 } from './reversal.ts';
 import { RevisionLog } from './revision-log.ts';
 import { rewind } from './rewind.ts';
@@ -29,6 +30,8 @@ interface RevertOptions extends UndoTarget, SiblingOptions {
   readonly backup?: Backup | undefined;
   /** Whether a backup without any of the selected keys may delete them. */
   readonly allowEmpty?: boolean | undefined;
+  /** Whether to skip the keys that cannot be restored, instead of failing. */
+  readonly allowPartial?: boolean | undefined;
   /** The revision at which the key must have been last modified. */
   readonly ifRev?: number | undefined;
   /** Whether to allow discarding later changes, and undoing half of a rename. */
@@ -38,10 +41,7 @@ interface RevertOptions extends UndoTarget, SiblingOptions {
 export interface PreparedRevert extends RevertPlan {
   readonly scope: Scope;
   readonly reversal: Reversal;
-  /** Warnings about parts of the original command that are not undone. */
-  readonly remainder: readonly Warning[];
-  /** If there are such parts, the prefix to select in order to undo the whole command. */
-  readonly wholePrefix: string | undefined;
+  readonly remainder: Remainder | undefined;
 }
 
 /** Plans the revert, and checks whether it changes more or less than the user expects. */
@@ -52,19 +52,21 @@ export async function prepareRevert(
 ): Promise<PreparedRevert> {
   const { to, backup, ifRev, force = false } = options;
   if (scope.key === undefined) await checkReadable(context, scope);
+  const readAtMs = steadyTimeMs();
   const reversal = await (backup
     ? rewindToBackup(context, scope, backup)
     : to === undefined
       ? undo(context, scope, options)
       : rewind(context, scope, to));
   if (ifRev !== undefined) await checkLastRevision(context, scope, reversal, ifRev);
-  const planned = planReversal(reversal.steps);
+  const planned = planReversal(reversal.steps, readAtMs);
   const { plan, skipped, changedSince } = planned;
   const [leftOut] = skipped;
   if (leftOut && scope.key !== undefined)
     throw new MokvError('CONDITION_FAILED', formatSkippedKey(leftOut), {
-      hint: skippedKeysHint([leftOut]),
+      hint: skippedKeyHint(leftOut, backup !== undefined),
     });
+  if (!options.allowPartial) rejectUnrestorable(skipped);
   if (changedSince.length > 0 && !force) {
     const keys = formatKeySamples(changedSince);
     const message = `cannot ${reversal.description} without discarding later changes to ${keys}`;
@@ -72,23 +74,28 @@ export async function prepareRevert(
       hint: "review the changes with 'mokv history KEY' and undo them first, or discard them with --force",
     });
   }
-  // This cluster's history need not continue from a backup's revision.
-  const remainder = backup ? [] : await checkRemainder(context, { scope, reversal, plan, force });
+  const remainder = await findRemainder(context, scope, reversal);
   const risks = [
     ...(backup && !options.allowEmpty ? checkEmptyBackup(backup, plan) : []),
     ...checkSiblings(scope.range.prefix ?? '', plan.changes, options),
-    ...remainder.filter((one) => 'check' in one),
+    // This cluster's history need not continue from a backup's revision.
+    ...(backup || force ? [] : await checkRenames(context, scope, reversal, plan)),
   ];
-  const warnings = remainder.filter((one) => !('check' in one));
-  const wholePrefix = remainder[0]?.wholePrefix;
-  return {
-    ...planned,
-    plan: { ...plan, risks },
-    scope,
-    reversal,
-    remainder: warnings,
-    wholePrefix,
-  };
+  return { ...planned, plan: { ...plan, risks }, scope, reversal, remainder };
+}
+
+/** Of the skipped keys, only those with a lease are never meant to be reverted. */
+function rejectUnrestorable(skipped: readonly SkippedKey[]): void {
+  for (const [reason, why] of [
+    ['is not UTF-8', 'only an etcd client can write a key that is not UTF-8'],
+    ['had a TTL', 'in a backup from 0.6.0 or earlier, a key with a TTL may be a lock'],
+  ]) {
+    const keys = skipped.filter((one) => one.reason === reason).map(({ key }) => key);
+    if (keys.length === 0) continue;
+    throw new MokvError('USAGE', `cannot revert ${formatKeyCount(keys)}: ${why}`, {
+      hint: 'add --allow-partial to revert the other keys and list the skipped ones',
+    });
+  }
 }
 
 async function checkReadable({ client, call }: TreeContext, { range }: Scope): Promise<void> {

@@ -1,21 +1,23 @@
 import type { KeyChange } from '../../client/keys/key-changes.ts';
 import { singleKeyRange, underPrefix } from '../../client/keys/key-range.ts';
 import { hasCode } from '../../shared/failures.ts';
-import { baseRevisionOf } from '../../shared/keys/changeset.ts';
+import { baseRevisionOf, isRenameChangeset } from '../../shared/keys/changeset.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { sha256Of } from '../../shared/sha256.ts';
 import { commonPrefix } from '../../shared/text/common-prefix.ts';
 import type { TreeContext } from '../context.ts';
 import type { Plan } from '../plan/plan.ts';
-import { isPermanent, readItems } from '../read-items.ts';
+import { readItems } from '../read-items.ts';
 import {
+  haveSameState,
   haveSameValue,
   isInScope,
+  isRestorable,
   type Reversal,
   type RevertContext,
   type Scope,
-  type UndoTarget,
+  undoTargetOf,
   type Warning,
 } from './reversal.ts';
 import { actionIdOf, type Revision, RevisionLog } from './revision-log.ts';
@@ -23,30 +25,19 @@ import { actionIdOf, type Revision, RevisionLog } from './revision-log.ts';
 // A revert may undo only part of the original command. The "remainder" is the rest: changes to keys that the user
 // didn't select, and other revisions written by that command.
 
-interface Revert {
-  readonly scope: Scope;
-  readonly reversal: Reversal;
-  readonly plan: Plan;
-  readonly force: boolean;
+export interface Remainder extends Warning {
+  /** Covers all keys of the command. It is empty, unless the user cannot read them all. */
+  readonly wholePrefix: string | undefined;
 }
 
-/** `wholePrefix` covers all keys of the command. It is empty, unless the user cannot read them all. */
-type Remainder = (Warning | Risk) & { readonly wholePrefix?: string | undefined };
-
-/**
- * Returns warnings about changes that the revert does not undo, each with a command that would. A warning is a `Risk` if
- * the revert would undo half of a `rename -r`, deleting the new keys without restoring the old ones.
- */
-export function checkRemainder(context: RevertContext, revert: Revert): Promise<Remainder[]> {
-  const last = revert.reversal.undone.at(-1);
-  return last ? checkUndoRemainder(context, revert, last) : renamesSince(context, revert);
-}
-
-async function checkUndoRemainder(
+/** Returns a warning about the changes that an undo leaves in place, with a command that undoes them. */
+export async function findRemainder(
   context: RevertContext,
-  { scope, reversal, plan, force }: Revert,
-  last: Revision,
-): Promise<Remainder[]> {
+  scope: Scope,
+  reversal: Reversal,
+): Promise<Remainder | undefined> {
+  const last = reversal.undone.at(-1);
+  if (last === undefined) return undefined;
   const { revision, author } = last;
   const span = author?.changeset
     ? { from: baseRevisionOf(author.changeset) + 1 }
@@ -56,66 +47,116 @@ async function checkUndoRemainder(
     span,
     (other) => actionIdOf(other) === actionIdOf(last),
   );
-  const undone = new Set(reversal.undone.map((one) => one.revision));
-  const kept = changes.filter((one) => !(undone.has(one.revision) && isInScope(scope, one.key)));
+  const kept = changes.filter((change) => !isReverted(scope, reversal, change));
   const rest = await filterEffective(context, kept);
-  if (rest.length === 0) {
-    const message =
-      `the revert may be incomplete: revision ${revision} may include changes that were compacted ` +
-      'or that you cannot read, such as the source keys of a rename';
-    return isComplete || deletedKeys(plan).size === 0 ? [] : [{ message }];
-  }
-  const replaced = new Set(
-    plan.changes.filter(({ action }) => action !== 'create').map(({ key }) => key),
-  );
-  const lost = findRenameSources(changes, rest, replaced);
-  const restScope = isComplete ? { range: {} } : narrowestScope(lost.length > 0 ? lost : rest);
+  if (rest.length === 0) return undefined;
+  const restScope = isComplete ? { range: {} } : narrowestScope(rest);
   const command = context.suggest('revert', restScope, undoTargetOf(last));
-  const wholePrefix = wholePrefixOf(changes, isComplete);
-  if (force || !isTreeMove(lost, replaced)) {
-    const message = `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which will not be reverted`;
-    return [
-      { message, hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}`, wholePrefix },
-    ];
-  }
-  const fix = isComplete ? 'undo the whole rename' : 'restore the original keys';
-  return [{ ...renameRisk(revision, lost, `${fix}: ${command}`), wholePrefix }];
+  return {
+    message: `the same command also changed ${isComplete ? '' : 'at least '}${changedKeysText(rest)}, which will not be reverted`,
+    hint: `to undo ${isComplete ? 'the rest' : 'these'}: ${command}`,
+    wholePrefix: isComplete ? '' : commonFolder(changes),
+  };
 }
 
-function renameRisk(revision: number, lost: readonly KeyChange[], fix: string): Risk {
-  const message = `revision ${revision} looks like a rename of ${changedKeysText(lost)}; this deletes the renamed keys without restoring the originals`;
-  return { check: 'partial-rename', message, hint: `add --force if you mean this, or ${fix}` };
+function isReverted(scope: Scope, { undone }: Reversal, { key, revision }: KeyChange): boolean {
+  const first = undone[0]?.revision ?? 0;
+  const last = undone.at(-1)?.revision ?? Number.POSITIVE_INFINITY;
+  return isInScope(scope, key) && first <= revision && revision <= last;
+}
+
+/** Checks whether the revert discards keys under their new names, while their old names stay deleted. */
+export async function checkRenames(
+  context: RevertContext,
+  scope: Scope,
+  reversal: Reversal,
+  plan: Plan,
+): Promise<Risk[]> {
+  const renamed = await findDiscardedRenames(context, scope, reversal, plan);
+  if (renamed.length === 0) return [];
+  const from = renamed.reduce(
+    (min, { author }) => Math.min(min, baseRevisionOf(author?.changeset ?? '') + 1),
+    reversal.destination.revision + 1,
+  );
+  const { changes, isComplete } = await readChanges(context, { from }, isRename);
+  const originals = traceOriginals(changes);
+  const unknown = renamed.filter((change) => !originals.has(versionIdOf(change)));
+  const kept = renamed
+    .flatMap((change) => originals.get(versionIdOf(change)) ?? [])
+    .filter((original) => !isReverted(scope, reversal, original));
+  const lost = await filterEffective(context, kept);
+  const [first] = unknown.length > 0 ? unknown : lost;
+  if (first === undefined) return [];
+  const check = 'partial-rename';
+  if (unknown.length > 0) {
+    const message = `revision ${first.revision} wrote ${changedKeysText(unknown)} in a rename; this discards the renamed keys without restoring the originals`;
+    const hint =
+      'the originals may be in another cluster, compacted or unreadable; make sure that they exist, and add --force';
+    return [{ check, message, hint }];
+  }
+  const [fix, fixScope] =
+    isComplete && reversal.undone.length > 0
+      ? ['undo the whole rename', { range: {} }]
+      : ['first restore the original keys', narrowestScope(lost)];
+  const command = context.suggest('revert', fixScope, undoTargetOf(first));
+  const message = `revision ${first.revision} renamed ${changedKeysText(lost)}; this discards the renamed keys without restoring the originals`;
+  const hint = `add --force to undo only this half, or ${fix}: ${command}`;
+  return [{ check, message, hint }];
+}
+
+function isRename({ author }: Pick<KeyChange, 'author'>): boolean {
+  return isRenameChangeset(author?.changeset);
+}
+
+/** Returns the writes of renames whose key the plan deletes, or whose value it replaces. */
+async function findDiscardedRenames(
+  context: RevertContext,
+  { range }: Scope,
+  { undone, destination }: Reversal,
+  plan: Plan,
+): Promise<KeyChange[]> {
+  const removals = new Map(
+    plan.changes.filter((one) => one.action !== 'create').map((one) => [one.key, one]),
+  );
+  if (removals.size === 0) return [];
+  const log =
+    undone.length > 0 ? undone : new RevisionLog(context, range, destination.revision + 1);
+  const lastWrites = new Map<string, KeyChange>();
+  for await (const { changes } of log) {
+    for (const change of changes.filter(isRename)) {
+      const { key, item } = change;
+      const { action, before } = removals.get(key) ?? {};
+      const isDeleted = action === 'delete' && before?.createRevision === item?.createRevision;
+      if (item && (isDeleted || haveSameValue(before, item))) lastWrites.set(key, change);
+    }
+  }
+  return [...lastWrites.values()];
 }
 
 /**
- * Checks whether a rewind would delete keys that were renamed from outside the selected range, without restoring their
- * old names. Other outside changes need no warning, because a rewind restores a state rather than undoing a command.
+ * Maps each write of a rename, by `versionIdOf`, to the deletion of the key's first name. A rename writes and deletes
+ * keys in the same order, which pairs the keys that have equal values.
  */
-async function renamesSince(
-  context: RevertContext,
-  { scope, reversal, plan, force }: Revert,
-): Promise<Risk[]> {
-  const deleted = deletedKeys(plan);
-  if (force || deleted.size === 0) return [];
-  const { changes } = await readChanges(
-    context,
-    { from: reversal.destination.revision + 1 },
-    (one) => one.author?.changeset !== undefined || one.changes.some(({ key }) => deleted.has(key)),
+function traceOriginals(changes: readonly KeyChange[]): Map<string, KeyChange> {
+  const originals = new Map<string, KeyChange>();
+  const groups = Map.groupBy(
+    changes,
+    (change) => `${actionIdOf(change)} ${sha256Of((change.item ?? change.previous)?.value ?? '')}`,
   );
-  const risks: Risk[] = [];
-  for (const action of Map.groupBy(changes, actionIdOf).values()) {
-    const outside = action.filter(({ key }) => !isInScope(scope, key));
-    const lost = await filterEffective(context, findRenameSources(action, outside, deleted));
-    const [first] = lost;
-    if (first === undefined) continue;
-    const command = context.suggest('revert', narrowestScope(lost), undoTargetOf(first));
-    risks.push(renameRisk(first.revision, lost, `restore the original keys: ${command}`));
+  for (const group of groups.values()) {
+    const deletions = group.filter(({ item }) => !item);
+    for (const [at, write] of group.filter(({ item }) => item).entries()) {
+      const deletion = deletions[at];
+      if (deletion === undefined) break;
+      const source = { key: deletion.key, revision: deletion.previous?.modRevision ?? 0 };
+      originals.set(versionIdOf(write), originals.get(versionIdOf(source)) ?? deletion);
+    }
   }
-  return risks;
+  return originals;
 }
 
-function undoTargetOf({ revision, author }: Revision | KeyChange): UndoTarget {
-  return { undo: revision, whole: Boolean(author?.changeset) };
+function versionIdOf({ key, revision }: Pick<KeyChange, 'key' | 'revision'>): string {
+  return `${revision} ${key}`;
 }
 
 /** Reads all key changes in the selected revisions. */
@@ -141,56 +182,17 @@ async function readChanges(
   return { changes: selected.flatMap(({ changes }) => changes), isComplete };
 }
 
-/**
- * Returns the first change to each key, omitting keys with a lease or TTL and keys that have since been restored to
- * their previous value.
- */
+/** Returns the first change to each key, omitting leased and expired keys, and those that have since been restored. */
 async function filterEffective(
   context: TreeContext,
   changes: readonly KeyChange[],
 ): Promise<KeyChange[]> {
   const firsts = [...Map.groupBy(changes, ({ key }) => key).values()]
     .flatMap((keyChanges) => keyChanges.slice(0, 1))
-    .filter(({ item, previous }) => isPermanent(item) || isPermanent(previous));
+    .filter(({ item, previous }) => isRestorable(item) || isRestorable(previous));
   const keys = firsts.map(({ key }) => key);
   const present = await readItems(context, keys);
-  return firsts.filter(({ key, previous }) => !haveSameValue(present.get(key), previous));
-}
-
-/**
- * Finds the original keys of a rename that is being only partly reverted. `action` holds all changes made by one
- * command, which counts as a rename if it wrote exactly the values it deleted. `removed` holds the keys that the revert
- * will delete, and `rest` the changes that it won't undo. Returns the deletions in `rest` whose value was moved to a
- * key in `removed`.
- */
-function findRenameSources(
-  action: readonly KeyChange[],
-  rest: readonly KeyChange[],
-  removed: ReadonlySet<string>,
-): KeyChange[] {
-  const digestOf = ({ item, previous }: KeyChange): string =>
-    sha256Of((item ?? previous)?.value ?? '');
-  const digestsOf = (changes: readonly KeyChange[]): string => changes.map(digestOf).sort().join();
-  const sets = action.filter(({ type }) => type === 'set');
-  const deletions = action.filter(({ type }) => type === 'delete');
-  if (sets.length !== deletions.length || digestsOf(sets) !== digestsOf(deletions)) return [];
-  const values = new Set(sets.filter(({ key }) => removed.has(key)).map(digestOf));
-  return rest.filter((change) => change.type === 'delete' && values.has(digestOf(change)));
-}
-
-/**
- * Whether a suspected rename moved keys between folders, i.e. a deleted key and a new key share their last path
- * segment. This is stronger evidence of a rename than equal values, which also occur when one feature flag replaces
- * another.
- */
-function isTreeMove(lost: readonly KeyChange[], newKeys: ReadonlySet<string>): boolean {
-  const lastNameOf = (key: string): string => key.replace(/^.*[/:]/s, '');
-  const names = new Set([...newKeys].map(lastNameOf));
-  return lost.some(({ key }) => names.has(lastNameOf(key)));
-}
-
-function deletedKeys({ changes }: Plan): Set<string> {
-  return new Set(changes.filter(({ action }) => action === 'delete').map(({ key }) => key));
+  return firsts.filter(({ key, previous }) => !haveSameState(present.get(key), previous));
 }
 
 /**
@@ -201,10 +203,6 @@ function narrowestScope(changes: readonly KeyChange[]): Scope {
   const [only, other] = changes;
   if (only && !other) return { key: only.key, range: singleKeyRange(only.key) };
   return { range: underPrefix(commonFolder(changes) ?? 'PREFIX') };
-}
-
-function wholePrefixOf(changes: readonly KeyChange[], isComplete: boolean): string | undefined {
-  return isComplete ? '' : commonFolder(changes);
 }
 
 function commonFolder(changes: readonly KeyChange[]): string | undefined {

@@ -1,7 +1,9 @@
+import type { KeyChange } from '../../client/keys/key-changes.ts';
 import { describeKeyRange } from '../../client/keys/key-range.ts';
 import type { Item, KeyRange } from '../../client/kv-api.ts';
 import type { Hint } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { clientSkewMsMax } from '../../shared/time/clock-skew.ts';
 import type { TreeContext } from '../context.ts';
 import type { Plan, PlannedChange } from '../plan/plan.ts';
 import type { Revision } from './revision-log.ts';
@@ -17,6 +19,13 @@ export interface UndoTarget {
   readonly undo?: number | undefined;
   /** Whether to also undo the other revisions written by the same command. */
   readonly whole?: boolean | undefined;
+}
+
+export function undoTargetOf({
+  revision,
+  author,
+}: Omit<Revision, 'changes'> | KeyChange): UndoTarget {
+  return { undo: revision, whole: Boolean(author?.changeset) };
 }
 
 export type RevertTarget = UndoTarget & { readonly to?: number };
@@ -75,12 +84,14 @@ export interface RevertStep {
    * retention rules don't keep versions of leased keys.
    */
   readonly wasLeased?: boolean;
-  /** True if the value was changed again after the change being undone. */
+  /** True if `wanted` is from a backup in which a leased key looks like a key with a TTL. */
+  readonly mayHideLease?: boolean;
+  /** True if the key was changed again after the change being undone. */
   readonly hasOtherChanges?: boolean;
 }
 
 /** Why a key was skipped. These exact values appear as `reason` in JSON output. */
-type SkipReason = 'is not UTF-8' | `${'has' | 'had'} a ${'lease' | 'TTL'}`;
+type SkipReason = 'is not UTF-8' | 'has a lease' | 'had a lease' | 'had a TTL';
 
 export interface SkippedKey {
   readonly key: string;
@@ -90,43 +101,62 @@ export interface SkippedKey {
 export interface RevertPlan {
   readonly plan: Plan;
   readonly skipped: readonly SkippedKey[];
+  /** Keys that existed at the target, but would have expired by now. */
+  readonly expired: readonly string[];
   /** Keys in the plan that were modified after the revision being undone. */
   readonly changedSince: readonly string[];
 }
 
-export function planReversal(steps: readonly RevertStep[]): RevertPlan {
+/** `readAtMs` is the `steadyTimeMs` from which the remaining TTLs count. */
+export function planReversal(steps: readonly RevertStep[], readAtMs: number): RevertPlan {
   const changes: PlannedChange[] = [];
   const skipped: SkippedKey[] = [];
   const changedSince: string[] = [];
   for (const step of steps) {
     const { key, now, wanted, hasOtherChanges } = step;
     const why = skipReason(step);
-    if (why === undefined ? haveSameValue(now, wanted) : isUntouched(step)) continue;
+    if (why?.endsWith('lease') ? isUntouched(step) : haveSameState(now, wanted)) continue;
     if (why !== undefined) {
       skipped.push({ key, reason: why });
       continue;
     }
     if (hasOtherChanges) changedSince.push(key);
-    changes.push(...toPlannedChanges(step));
+    changes.push(...toPlannedChanges(step, readAtMs));
   }
   const unchanged = steps.length - changes.length - skipped.length;
-  return { plan: { changes, unchanged }, skipped, changedSince };
+  const expired = steps
+    .filter((step) => step.wanted?.remainingMs === 0 && !skipReason(step))
+    .map(({ key }) => key);
+  return { plan: { changes, unchanged }, skipped, expired, changedSince };
 }
 
 /**
- * Returns the reason a key can't be reverted, if any. Expiring keys signal liveness or lock ownership, so only their
+ * Returns the reason a key can't be reverted, if any. Leased keys signal liveness or lock ownership, so only their
  * owner should write them.
  */
-export function skipReason({ now, wanted, wasLeased }: RevertStep): SkipReason | undefined {
-  for (const [item, has] of [
-    [now, 'has'],
-    [wanted, 'had'],
-  ] as const) {
-    if (item?.rawKey) return 'is not UTF-8';
-    if (item?.leaseId) return `${has} a lease`;
-    if (item?.expiresAtMs) return `${has} a TTL`;
-  }
-  return wasLeased ? 'had a lease' : undefined;
+export function skipReason(step: RevertStep): SkipReason | undefined {
+  const { now, wanted, wasLeased, mayHideLease } = step;
+  if (now?.leaseId) return 'has a lease';
+  if (wanted?.leaseId || wasLeased) return 'had a lease';
+  if (now?.rawKey || wanted?.rawKey) return 'is not UTF-8';
+  return mayHideLease && unexpired(wanted)?.expiresAtMs ? 'had a TTL' : undefined;
+}
+
+/** An earlier version whose TTL has run out since counts as absent. */
+function unexpired(item: Item | undefined): Item | undefined {
+  return item?.remainingMs === 0 ? undefined : item;
+}
+
+/** Whether a revert could write this version. */
+export function isRestorable(item: Item | undefined): boolean {
+  return unexpired(item)?.leaseId === 0;
+}
+
+/** Compares values and expiration times. The latter may differ slightly, because a write can only specify a TTL. */
+export function haveSameState(first: Item | undefined, second: Item | undefined): boolean {
+  const [a, b] = [unexpired(first), unexpired(second)];
+  const driftMs = Math.abs((a?.expiresAtMs ?? 0) - (b?.expiresAtMs ?? 0));
+  return haveSameValue(a, b) && driftMs <= clientSkewMsMax;
 }
 
 /** Compares the values too, because another cluster's backup may have the same revision by chance. */
@@ -138,17 +168,19 @@ export function haveSameValue(a: Item | undefined, b: Item | undefined): boolean
   return a && b ? Buffer.compare(a.value, b.value) === 0 : a === b;
 }
 
-function toPlannedChanges({ key, now: before, wanted }: RevertStep): PlannedChange[] {
+function toPlannedChanges(step: RevertStep, readAtMs: number): PlannedChange[] {
+  const { key, now: before } = step;
+  const wanted = unexpired(step.wanted);
   if (wanted === undefined) return before ? [{ action: 'delete', key, before }] : [];
-  const after = wanted.value;
-  return [before ? { action: 'update', key, before, after } : { action: 'create', key, after }];
+  const { value: after, remainingMs } = wanted;
+  const write = { key, after, localExpiresAtMs: remainingMs && readAtMs + remainingMs };
+  return [before ? { action: 'update', before, ...write } : { action: 'create', ...write }];
 }
 
-export function skippedKeysHint(keys: readonly SkippedKey[], isBackup = false): string {
+export function skippedKeyHint({ reason }: SkippedKey, isBackup = false): string {
+  if (reason === 'is not UTF-8') return 'only an etcd client can write such a key';
   const source = isBackup ? 'export KEY --from-backup FILE' : 'history KEY';
-  const restore = `'mokv ${source}' shows the earlier values, and 'mokv set' restores one`;
-  const hasTtl = keys.some(({ reason }) => reason === 'has a TTL');
-  return hasTtl ? `'mokv ttl KEY --clear' removes a TTL; ${restore}` : restore;
+  return `'mokv ${source}' shows the earlier values, and 'mokv set' restores one`;
 }
 
 export function formatSkippedKey({ key, reason }: SkippedKey): string {

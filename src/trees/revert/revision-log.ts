@@ -82,7 +82,7 @@ export async function readRangeItems(
 }
 
 /** The key's bytes as a latin1 string, which is unique even if the key is not UTF-8. */
-export function rawNameOf({ key, rawKey }: Item): string {
+export function rawNameOf({ key, rawKey }: Pick<KeyChange, 'key' | 'rawKey'>): string {
   return Buffer.from(rawKey ?? key).toString('latin1');
 }
 

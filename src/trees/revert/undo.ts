@@ -3,7 +3,6 @@ import { singleKeyRange } from '../../client/keys/key-range.ts';
 import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure, wrapError } from '../../shared/failures.ts';
-import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { baseRevisionOf } from '../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
 import { count } from '../../shared/text/quantity.ts';
@@ -11,12 +10,15 @@ import type { TreeContext } from '../context.ts';
 import { isPermanent, readItems } from '../read-items.ts';
 import {
   describeScope,
+  haveSameState,
   haveSameValue,
+  isRestorable,
   type Reversal,
   type RevertContext,
   type RevertStep,
   type Scope,
   type UndoTarget,
+  undoTargetOf,
   type Warning,
 } from './reversal.ts';
 import {
@@ -24,6 +26,7 @@ import {
   isInHistory,
   type Revision,
   RevisionLog,
+  rawNameOf,
   readRangeItems,
 } from './revision-log.ts';
 
@@ -73,11 +76,7 @@ export async function undo(
       : `undo revisions ${first.revision} to ${last.revision}`,
     target: { undo: last.revision, whole: !isSingleRevision },
     undone,
-    warnings: [
-      ...warnings,
-      ...resumedRenameWarning(context, scope, undone),
-      ...(await earlierValueWarning(context, scope, undone)),
-    ],
+    warnings: [...warnings, ...(await earlierValueWarning(context, scope, undone))],
   };
 }
 
@@ -92,11 +91,11 @@ async function earlierValueWarning(
 ): Promise<Warning[]> {
   const changes = undone.flatMap((one) => one.changes);
   const [first] = changes;
-  if (!first || !changes.every(({ item, previous }) => haveSameValue(item, previous))) return [];
+  if (!first || !changes.every(({ item, previous }) => haveSameState(item, previous))) return [];
   const keys = new Set(changes.map(({ key }) => key));
   const own = keys.size === 1 ? { key: first.key, range: singleKeyRange(first.key) } : scope;
   const replacesValue = ({ key, item, previous }: KeyChange): boolean =>
-    keys.has(key) && isPermanent(previous) && item !== undefined && !haveSameValue(item, previous);
+    keys.has(key) && isRestorable(previous) && item !== undefined && !haveSameValue(item, previous);
   const log = new RevisionLog(context, own.range);
   // A compaction during this read must not fail the revert.
   const found = await orFailure(
@@ -119,7 +118,7 @@ async function findAnchor(
   { undo: revision, whole }: UndoTarget,
 ): Promise<Anchor> {
   if (revision === undefined) {
-    if (!scope.key) return lastPermanentChange(context, scope);
+    if (!scope.key) return findLastCommand(context, scope);
     return { anchor: await new RevisionLog(context, scope.range).last(), warnings: [] };
   }
   const own = await new RevisionLog(context, scope.range, revision).first();
@@ -132,75 +131,78 @@ async function findAnchor(
 }
 
 /**
- * Finds the last change to a key without a lease or TTL. Locks and heartbeats change constantly and aren't what the
- * user wants to undo.
+ * Finds the last change, ignoring locks, renewals and expirations, which happen constantly. A change to only keys with
+ * a TTL may be a command or a heartbeat, so if it follows a change to a permanent key, the user must choose.
  */
-async function lastPermanentChange(context: RevertContext, scope: Scope): Promise<Anchor> {
+async function findLastCommand(context: RevertContext, scope: Scope): Promise<Anchor> {
   let anchor: Revision | undefined;
+  let expiring: Revision | undefined;
   let seriesStart = 0;
   let skipped = 0;
   for await (const next of new RevisionLog(context, scope.range)) {
     skipped += 1;
-    if (!next.changes.some(({ item, previous }) => isPermanent(item) || isPermanent(previous)))
-      continue;
-    if (!(anchor && isLikelyContinuation(anchor, next))) seriesStart = next.revision;
-    [anchor, skipped] = [next, 0];
+    if (next.changes.some(touchesPermanentKey)) {
+      if (!isLikelyContinuation(anchor, next)) seriesStart = next.revision;
+      [anchor, expiring, skipped] = [next, undefined, 0];
+    } else if (next.changes.some(hasLastingEffect)) [expiring, skipped] = [next, 0];
   }
+  if (anchor && expiring && actionIdOf(anchor) !== actionIdOf(expiring))
+    throw ambiguousChangeError(context, scope, expiring, anchor);
   const warnings: Warning[] = [];
   if (skipped > 0) {
     warnings.push({
-      message: `skipping ${count(skipped, 'later revision')} that changed only keys with a lease or TTL`,
+      message: `skipping ${count(skipped, 'later revision')} that changed only leased or expired keys, or renewed a TTL`,
     });
   }
-  if (anchor && seriesStart < anchor.revision) {
-    const command = context.suggest('revert', scope, { to: seriesStart - 1 });
-    warnings.push({
-      message: `revision ${anchor.revision} may be the last of several written by one command, starting at revision ${seriesStart} or earlier`,
-      hint: seriesStart > 1 ? `to also undo the earlier revisions: ${command}` : undefined,
-    });
-  }
-  return { anchor, warnings };
+  if (anchor) warnings.push(...seriesWarning(context, scope, seriesStart, anchor.revision));
+  return { anchor: anchor ?? expiring, warnings };
+}
+
+function seriesWarning(
+  context: RevertContext,
+  scope: Scope,
+  first: number,
+  last: number,
+): Warning[] {
+  if (first === last) return [];
+  const message = `revision ${last} may be the last of several written by one command, starting at revision ${first} or earlier`;
+  const command = context.suggest('revert', scope, { to: first - 1 });
+  return [
+    { message, hint: first > 1 ? `to also undo the earlier revisions: ${command}` : undefined },
+  ];
+}
+
+function ambiguousChangeError(
+  context: RevertContext,
+  scope: Scope,
+  expiring: Revision,
+  permanent: Revision,
+): MokvError {
+  const undoOf = (one: Revision): string => context.suggest('revert', scope, undoTargetOf(one));
+  const message = `cannot tell which change to undo: revision ${expiring.revision} changed only keys with a TTL, as a heartbeat does`;
+  return new MokvError('USAGE', message, {
+    hint: `to undo it: ${undoOf(expiring)}; to undo the last change to a permanent key: ${undoOf(permanent)}`,
+  });
+}
+
+function touchesPermanentKey({ item, previous }: KeyChange): boolean {
+  return isPermanent(item) || isPermanent(previous);
+}
+
+function hasLastingEffect({ item, previous }: KeyChange): boolean {
+  return !haveSameValue(item, previous) && (isRestorable(item) || isRestorable(previous));
 }
 
 /**
  * Guesses whether two revisions without a changeset ID were written by the same command. Changes by etcd clients or
  * before cluster version 10 have no ID, but a large one is a series of maximum-size transactions or a single batch.
  */
-function isLikelyContinuation(
-  { author: earlier, changes }: Revision,
-  { author: later }: Revision,
-): boolean {
+function isLikelyContinuation(first: Revision | undefined, { author: later }: Revision): boolean {
+  const { author: earlier, changes = [] } = first ?? {};
   if (!earlier || !later || earlier.changeset || later.changeset) return false;
   if (earlier.user !== later.user || earlier.note !== later.note) return false;
   const isFull = changes.length === sizes.shortTxnListMax || changes.length === sizes.txnListMax;
   return Math.abs(later.timeMs - earlier.timeMs) <= (isFull ? limits.partGapMs : 0);
-}
-
-/**
- * Warns if the command being undone appears to have resumed an interrupted rename, because the revert won't undo the
- * interrupted run. A resumed rename is recognizable because it rewrites newly created keys with the same values.
- */
-function resumedRenameWarning(
-  context: RevertContext,
-  scope: Scope,
-  undone: readonly Revision[],
-): Warning[] {
-  const changes = undone.flatMap((one) => one.changes);
-  const deletions = changes.filter(({ type }) => type === 'delete');
-  const earlier = changes.find(
-    ({ item, previous, author }) =>
-      previous?.version === 1 &&
-      previous.author?.changeset &&
-      previous.author.user === author?.user &&
-      haveSameValue(item, previous),
-  )?.previous?.modRevision;
-  if (earlier === undefined || 2 * deletions.length !== changes.length) return [];
-  return [
-    {
-      message: `the command may have resumed an interrupted rename at revision ${earlier}, which will not be undone`,
-      hint: `to undo the earlier rename afterward: ${context.suggest('revert', scope, { undo: earlier, whole: true })}`,
-    },
-  ];
 }
 
 async function findRevisions(
@@ -293,28 +295,32 @@ async function buildSteps(
 ): Promise<RevertStep[]> {
   const all = undone.flatMap(({ changes }) => changes);
   // Group the changes by key, because one command may write a key more than once.
-  const byKey = Map.groupBy(all, ({ key, rawKey }) => rawKey ?? key);
-  const keys = [...byKey.keys()].filter((key) => typeof key === 'string');
-  const present = await readItems(context, keys);
+  const byKey = Map.groupBy(all, rawNameOf);
+  const keys = new Set(all.map(({ key }) => key));
+  // Only a range read can return a key that is not UTF-8.
+  const items = all.some(({ rawKey }) => rawKey)
+    ? await readRangeItems(context, scope.range)
+    : await readItems(context, [...keys]);
+  const present = new Map(items.values().map((item) => [rawNameOf(item), item]));
   const retained = all.every(({ previous }) => previous)
     ? undefined
     : await retainedItems(context, scope, before);
-  return [...byKey.values()].flatMap((changes) => {
+  return [...byKey].flatMap(([name, changes]) => {
     const [first, ...later] = changes;
     if (first === undefined) return [];
-    const { key, rawKey, item } = later.at(-1) ?? first;
-    const now = rawKey ? item : present.get(key);
-    const wanted = first.previous ?? retained?.get(byteStringOfText(key));
+    const { key, item } = later.at(-1) ?? first;
+    const now = present.get(name);
+    const wanted = first.previous ?? retained?.get(name);
     const wasLeased = !wanted && first.item?.createRevision !== first.revision;
     const wasInterleaved = later.some(
-      ({ previous }, at) => !haveSameValue(previous, changes[at]?.item),
+      ({ previous }, at) => !haveSameState(previous, changes[at]?.item),
     );
     return {
       key,
       now,
       wanted,
       wasLeased,
-      hasOtherChanges: wasInterleaved || !haveSameValue(now, item),
+      hasOtherChanges: wasInterleaved || !haveSameState(now, item),
     };
   });
 }

@@ -80,12 +80,6 @@ export class Actions {
     return this.chance(0.3) ? tree.replace(/[/:]$/, '') : tree;
   }
 
-  /** Only strict mode keeps a revert out of sibling trees. */
-  #revertedPrefix(tree: string): string {
-    const prefix = this.#typed(tree);
-    return `--prefix ${prefix}${prefix === tree ? '' : ' --strict'}`;
-  }
-
   #set(keys: Keys): Action {
     const [key, value] = [this.key(), this.value()];
     return { line: `set ${key} ${value}`, named: [key], expected: { ...keys, [key]: { value } } };
@@ -138,10 +132,10 @@ export class Actions {
   #rewind(keys: Keys, tree: string, past: readonly PastState[]): Action {
     const then = this.pick(past);
     const isReverted = (key: string) =>
-      key.startsWith(tree) && !keys[key]?.expiry && !then.keys[key]?.expiry;
+      key.startsWith(tree) && keys[key]?.expiry !== 'lease' && then.keys[key]?.expiry !== 'lease';
     const to = this.chance(0.5) ? then.revision : new Date(then.timeMs).toISOString();
     return {
-      line: `revert -y ${this.#revertedPrefix(tree)} --to ${to}`,
+      line: `revert -y --prefix ${this.#typed(tree)} --to ${to}`,
       named: [tree],
       expected: { ...select(keys, (key) => !isReverted(key)), ...select(then.keys, isReverted) },
       refusals: /--include-siblings|--force|ambiguous|either now or at revision/,
@@ -152,10 +146,10 @@ export class Actions {
   #undo(tree: string): Action {
     const key = this.chance(0.3) ? this.key(tree) : undefined;
     return {
-      line: `revert -y ${key ?? this.#revertedPrefix(tree)}`,
+      line: `revert -y ${key ?? `--prefix ${this.#typed(tree)}`}`,
       named: [key ?? tree],
       refusals:
-        /--include-siblings|--force|was not reverted|no revertible change|have been compacted|revert may be incomplete|no history for/,
+        /--include-siblings|--force|was not reverted|no revertible change|have been compacted|which change to undo|no history for/,
     };
   }
 }

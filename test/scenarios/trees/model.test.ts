@@ -151,15 +151,22 @@ async function checkUndo(
   byTree: boolean,
 ): Promise<void> {
   const isPermanent = (key: string) => !before.keys[key]?.expiry && !after.keys[key]?.expiry;
-  if (!differences(before.keys, after.keys).some(isPermanent)) return;
-  const tree = byTree && trees.find((one) => named.every((name) => name.startsWith(one)));
+  const isUnleased = (key: string) =>
+    before.keys[key]?.expiry !== 'lease' && after.keys[key]?.expiry !== 'lease';
+  const changed = differences(before.keys, after.keys);
+  if (!changed.some(isUnleased)) return;
+  // A change to only keys with a TTL could be a heartbeat, so it must be named by its revision.
+  const tree =
+    byTree &&
+    changed.some(isPermanent) &&
+    trees.find((one) => named.every((name) => name.startsWith(one)));
   const undo = `revert -y ${tree ? `--prefix ${tree}` : `--undo ${await lastKnownRevision(before)} --whole`}`;
   const { exit, stderr } = await node.run(undo);
   const context = `${line} at revision ${before.revision}, then ${undo}\n${stderr}`;
   expect(exit, context).toBe(0);
   const restored = {
-    ...select(after.keys, (key) => !isPermanent(key)),
-    ...select(before.keys, isPermanent),
+    ...select(after.keys, (key) => !isUnleased(key)),
+    ...select(before.keys, isUnleased),
   };
   expect((await observe()).keys, context).toEqual(restored);
 }

@@ -1,3 +1,4 @@
+import { inChangeset } from '../../../client/keys/changeset.ts';
 import { peek } from '../../../client/keys/read-keys.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, orFailure, wrapError } from '../../../shared/failures.ts';
@@ -85,18 +86,21 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
     });
   }
   const { ttl: keepsTtl, keepTtl: keepsLease } = run.options;
-  const { revision, created } = await withClient(run, (client, call) =>
-    moveKey(client, { ...request, overwrite, revision: ifRev, keepsTtl, keepsLease }, call).catch(
-      async (error: unknown) => {
-        if (!hasCode(error, 'NOT_FOUND')) throw error;
-        const suggest = (folder: string) =>
-          sh`mokv ${command} -r ${folder} ${relativeKeyPath(run, to)}`;
-        throw wrapError(error, {
-          hint: await folderHint(run, client, call, { keys: [from], suggest }),
-        });
-      },
-    ),
-  );
+  const { revision, created } = await withClient(run, async (client, call) => {
+    const write = request.keepsSource ? call : await inChangeset(client, call, true);
+    return moveKey(
+      client,
+      { ...request, overwrite, revision: ifRev, keepsTtl, keepsLease },
+      write,
+    ).catch(async (error: unknown) => {
+      if (!hasCode(error, 'NOT_FOUND')) throw error;
+      const suggest = (folder: string) =>
+        sh`mokv ${command} -r ${folder} ${relativeKeyPath(run, to)}`;
+      throw wrapError(error, {
+        hint: await folderHint(run, client, call, { keys: [from], suggest }),
+      });
+    });
+  });
   const record = { from, key: to, rev: revision, created };
   await printResult(run, { text: formatWriteResult(revision), record });
   if (!created) await printNote(run, `${quoted(to)} was replaced`);

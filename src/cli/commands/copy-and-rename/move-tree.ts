@@ -63,10 +63,15 @@ export async function renameTree(run: Run<MoveOptions>, from: string, to: string
   const changes = items.map((before) => ({ action: 'delete', key: before.key, before }) as const);
   const question = `Move ${count(items.length, 'key')} from ${source.name} to ${target.name}?`;
   if (fromContext === toContext) {
-    await applyPlan(target.run, { ...plan, changes: [...plan.changes, ...changes] }, { question });
+    const whole = { ...plan, changes: [...plan.changes, ...changes] };
+    await applyPlan(target.run, whole, { question, isRename: true });
   } else {
     const afterwards = { run: source.run, changes, question };
-    await applyPlan(target.run, plan, { question: buildPrompt(plan, target), afterwards });
+    await applyPlan(target.run, plan, {
+      question: buildPrompt(plan, target),
+      afterwards,
+      isRename: true,
+    });
   }
   // Ignore read errors, since the rename has already succeeded.
   if (!dryRun)

@@ -41,7 +41,7 @@ describe('revert --from-backup', () => {
     expect(await values()).toEqual({ ...changed, 'c/a': '1' });
   });
 
-  it('skips keys that expire now or did in the backup', async () => {
+  it('skips keys that have a lease now or had one in the backup', async () => {
     const leaseId = (await node.kv.grantLease(3_600_000)).id;
     await node.kv.set('c/released', '1', { leaseId });
     await save();
@@ -55,17 +55,38 @@ describe('revert --from-backup', () => {
     expect(await values()).toEqual({ ...changed, 'c/held': '1' });
   });
 
-  it.each(['--prefix c/n', 'c/new'])('only deletes %s with --allow-empty', async (keys) => {
-    await expectRefusal(`${keys} --from-backup ${file} -y`, 2, '[empty-backup]');
-    expect(await revert(`${keys} -y --allow-empty`)).toMatchObject({ exit: 0 });
-    expect(Object.keys(await values())).toEqual(['c/a', 'c/same', 'other']);
+  it('restores the TTL that is left, even if no selected key is permanent', async () => {
+    await node.kv.set('d/a', '1', { ttlMs: 3_600_000 });
+    const { expiresAtMs = 0 } = await node.kv.get('d/a');
+    await save();
+    await node.kv.delete('d/a');
+    expect(await revert('--prefix d/ -y')).toMatchObject({ exit: 0 });
+    expect((await node.kv.get('d/a')).expiresAtMs).toBeCloseTo(expiresAtMs, -4);
   });
 
+  it('skips a key with a TTL in a backup from 0.6.0, but only with --allow-partial', async () => {
+    const old = join(releasedSamples, '81bf489', 'backup.mokv');
+    const words = `--prefix expiring --from-backup ${old} -yj`;
+    await expectRefusal(words, 2, 'may be a lock');
+    const { stdout } = await node.run(`revert ${words} --allow-partial`);
+    expect(JSON.parse(stdout).left_out).toEqual([{ key: 'expiring', reason: 'had a TTL' }]);
+    expect(await values()).toEqual(changed);
+  });
+
+  it.each(['--prefix c/n --include-siblings', 'c/new'])(
+    'only deletes %s with --allow-empty',
+    async (keys) => {
+      await expectRefusal(`${keys} --from-backup ${file} -y`, 2, '[empty-backup]');
+      expect(await revert(`${keys} -y --allow-empty`)).toMatchObject({ exit: 0 });
+      expect(Object.keys(await values())).toEqual(['c/a', 'c/same', 'other']);
+    },
+  );
+
   it('treats a backup with only a lock under the prefix as empty', async () => {
-    await node.kv.set('d/lock', '', { ttlMs: 3_600_000 });
+    await node.kv.set('d/lock', '', { leaseId: (await node.kv.grantLease(3_600_000)).id });
     await save();
     await node.kv.set('d/a', '1');
-    await expectRefusal(`--prefix d/ --from-backup ${file} -y`, 2, 'without a TTL or lease');
+    await expectRefusal(`--prefix d/ --from-backup ${file} -y`, 2, 'that can be restored');
   });
 
   it.each([

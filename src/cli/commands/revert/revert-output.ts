@@ -1,4 +1,5 @@
 import type { RevisionOrTime } from '../../../client/keys/read-keys.ts';
+import { formatKeyCount } from '../../../shared/keys/key-samples.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { formatZonedTime } from '../../../shared/time/time-zones.ts';
 import { authorLine } from '../../../terminal/author-line.ts';
@@ -10,7 +11,8 @@ import {
   isUntouched,
   type RevertTarget,
   type Scope,
-  skippedKeysHint,
+  skippedKeyHint,
+  type Warning,
 } from '../../../trees/revert/reversal.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
 import { reportToHost } from '../../framework/command-context.ts';
@@ -33,7 +35,7 @@ export async function printExplanation(
   run: LocalRun<{ readonly to: RevisionOrTime | undefined }>,
   revert: PreparedRevert,
 ): Promise<void> {
-  const { reversal, plan, skipped, remainder, wholePrefix, scope } = revert;
+  const { reversal, plan, skipped, scope } = revert;
   const [first, last] = [reversal.undone[0], reversal.undone.at(-1)];
   if (first && last) {
     const span =
@@ -43,18 +45,7 @@ export async function printExplanation(
     await printNote(run, `this undoes ${span} (${textOf(authorLine(first.author))})`);
   }
   await printNote(run, formatDestination(reversal.destination, run.options.to));
-  const omissions = skipped.map((one) => ({
-    message: formatSkippedKey(one),
-    hint:
-      one === skipped.at(-1) ? skippedKeysHint(skipped, reversal.destination.isBackup) : undefined,
-  }));
-  // Print warnings even with --quiet, so a partial revert is never mistaken for a complete one.
-  const warnings = [...reversal.warnings, ...omissions];
-  for (const { message, hint } of [...warnings, ...remainder])
-    await write(run.stderr, formatStderrMessage(message, hint, run.environment.program));
-  for (const { message } of wholePrefix === undefined ? [...warnings, ...remainder] : warnings)
-    reportToHost(run, { type: 'warning', message });
-  if (wholePrefix !== undefined) reportToHost(run, { type: 'remainder', prefix: wholePrefix });
+  await printOmissions(run, revert);
   if (plan.changes.length > 0) return;
   const hint =
     reversal.target &&
@@ -66,6 +57,34 @@ export async function printExplanation(
     warning,
     skipped.length + reversal.warnings.length > 0 ? undefined : hint,
   );
+}
+
+/** Prints warnings even with --quiet, so a partial revert is never mistaken for a complete one. */
+async function printOmissions(
+  run: LocalRun,
+  { reversal, plan, skipped, expired, remainder }: PreparedRevert,
+): Promise<void> {
+  const { isBackup } = reversal.destination;
+  const warnings: Warning[] = [
+    ...reversal.warnings,
+    ...skipped.map((one) => ({
+      message: formatSkippedKey(one),
+      hint: one === skipped.at(-1) ? skippedKeyHint(one, isBackup) : undefined,
+    })),
+  ];
+  if (expired.length > 0)
+    warnings.push({ message: `${formatKeyCount(expired)} would have expired by now` });
+  // The refusal of half a rename names the remainder itself.
+  if (remainder && !plan.risks?.some(({ check }) => check === 'partial-rename'))
+    warnings.push(remainder);
+  const prefix = remainder?.wholePrefix;
+  for (const warning of warnings) {
+    const { message, hint } = warning;
+    await write(run.stderr, formatStderrMessage(message, hint, run.environment.program));
+    if (warning !== remainder || prefix === undefined)
+      reportToHost(run, { type: 'warning', message });
+  }
+  if (prefix !== undefined) reportToHost(run, { type: 'remainder', prefix });
 }
 
 /** Builds a suggested command line for a hint. */
@@ -99,8 +118,10 @@ function formatDestination(
 function explainEmptyPlan({
   reversal: { steps, undone, destination },
   skipped,
+  expired,
 }: PreparedRevert): string {
   if (skipped.length > 0) return 'all changed keys were skipped';
+  if (expired.length > 0) return 'an expired key is not restored';
   if (destination.isBackup) return 'the values already match the backup';
   const since = `revision ${destination.revision}`;
   if (steps.every(isUntouched) && undone.length === 0) return `nothing has changed since ${since}`;

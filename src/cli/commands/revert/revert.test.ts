@@ -1,42 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
+import { revertHelpers } from '../../../../test/support/cli/revert-helpers.ts';
 import { until } from '../../../../test/support/poll.ts';
 import { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
 const node = nodeForEachTest({ sharesClient: true });
-
-/** Writes the values in one revision. A null value deletes the key. */
-async function change(values: Readonly<Record<string, string | null>>): Promise<number> {
-  const success = Object.entries(values).map(([key, value]) =>
-    value === null ? ({ type: 'delete', key } as const) : ({ type: 'set', key, value } as const),
-  );
-  return (await node.kv.txn({ success })).revision;
-}
-
-async function values(): Promise<Record<string, string>> {
-  const all: Record<string, string> = {};
-  for await (const [key, value] of node.kv.text().entries()) all[key] = value;
-  return all;
-}
-
-async function expectRefusal(line: string, reason: string): Promise<string> {
-  const before = await node.kv.count({});
-  const { exit, stderr } = await node.run(line);
-  expect(stderr, line).toContain(reason);
-  expect(exit, line).not.toBe(0);
-  expect(await node.kv.count({})).toEqual(before);
-  return stderr;
-}
-
-async function followHint(stderr: string, purpose = '.*') {
-  const command = new RegExp(`^hint: ${purpose}: mokv (revert .*)$`, 'm').exec(stderr)?.[1];
-  const result = await node.run(`${command} -y`);
-  expect(result, stderr).toMatchObject({ exit: 0 });
-  return result;
-}
+const { change, values, expectRefusal, followHint } = revertHelpers(node);
 
 describe.each(['history', 'kept versions'])('from the %s', (source) => {
   async function badChange(): Promise<number> {
@@ -92,20 +64,22 @@ describe.each(['history', 'kept versions'])('from the %s', (source) => {
     expect(await values()).toEqual({ 'c/a': '1', 'c/b': '1', 'c/d': '3' });
   });
 
-  it('neither revives, overwrites nor deletes a key that expires', async () => {
+  it('restores TTLs, and neither revives, overwrites nor deletes a leased key', async () => {
     await badChange();
     const { id: leaseId } = await node.kv.grantLease(60_000);
     await node.kv.set('c/lock', '', { leaseId });
-    const { revision } = await node.kv.set('c/ttl', '', { ttlMs: 60_000 });
+    const { revision } = await node.kv.set('c/ttl', '', { ttlMs: 3_600_000 });
+    const { expiresAtMs = 0 } = await node.kv.get('c/ttl');
     await change({ 'c/lock': null, 'c/ttl': null, 'c/c': '3' });
     await node.kv.set('c/a', 'alive', { ttlMs: 60_000 });
     await node.kv.set('c/new', 'alive', { leaseId });
     const { stderr } = await revert(`--prefix c/ --to ${revision} -q`);
-    expect(await values()).toEqual({ 'c/a': 'alive', 'c/c': '2', 'c/new': 'alive' });
-    expect(stderr).toMatch(
-      /"c\/a" was not reverted because it has a TTL.*"c\/new" was not reverted because it has a lease.*"c\/ttl" was not reverted because it had a TTL/s,
-    );
-    await expectRefusal('revert -y c/a', 'has a TTL');
+    expect(await values()).toEqual({ 'c/a': '2', 'c/c': '2', 'c/new': 'alive', 'c/ttl': '' });
+    expect((await node.kv.get('c/a')).expiresAtMs).toBeUndefined();
+    expect((await node.kv.get('c/ttl')).expiresAtMs).toBeCloseTo(expiresAtMs, -4);
+    expect(stderr).toContain('"c/new" was not reverted because it has a lease');
+    expect((await revert(`--prefix c/ --to ${revision}`)).stdout).toContain('0 updated');
+    await expectRefusal(`revert -y c/new --to ${revision}`, 'has a lease');
   });
 });
 
@@ -252,78 +226,6 @@ describe('a command that took several revisions', () => {
   });
 });
 
-describe('a rename', () => {
-  const shop = { 'shop/a': '1', 'shop/b': '2' };
-  beforeEach(async () => {
-    for (const prefix of ['shop/', 'store/']) await node.kv.retention.set(prefix, { versions: 5 });
-    await change(shop);
-    await node.run('rename -r shop/ store/ -y');
-  });
-
-  it.each(['--prefix store/', 'store/a', '--prefix store/ --undo 2'])(
-    'is not half undone in strict mode by revert %s',
-    async (words) => {
-      await followHint(
-        await expectRefusal(`revert -y --strict ${words}`, 'without restoring the originals'),
-      );
-      expect(await values()).toEqual(shop);
-    },
-  );
-
-  it('is undone in two steps from retained versions', async () => {
-    await node.forgetHistory();
-    const first = await followHint(
-      await expectRefusal('revert -y --strict --prefix store/', 'restore the original keys'),
-    );
-    expect(Object.keys(await values())).toHaveLength(4);
-    await followHint(first.stderr);
-    expect(await values()).toEqual(shop);
-  });
-
-  it.each(['--to 1', '--undo 2', '--force'])(
-    'is partly undone by %s, with a hint to restore the rest',
-    async (flag) => {
-      const { stderr } = await node.run(`revert -yq --prefix store/ ${flag}`);
-      expect(await values()).toEqual({});
-      await followHint(stderr);
-      expect(await values()).toEqual(shop);
-    },
-  );
-
-  it.each(['--to 1', '--undo 2'])('is partly undone in strict mode by %s --force', async (flag) => {
-    await expectRefusal(`revert -y --strict --prefix store/ ${flag}`, '[partial-rename]');
-    await node.run(`revert -y --strict --prefix store/ ${flag} --force`);
-    expect(await values()).toEqual({});
-  });
-
-  it('that was resumed points to its first run', async () => {
-    await node.kv.set('mall/a', '1', { changeset: await node.kv.newChangeset() });
-    await node.run('rename -r store/ mall/ -y');
-    await followHint((await node.run('revert -y --undo 4')).stderr);
-    expect(await values()).toEqual({ 'store/a': '1', 'store/b': '2' });
-  });
-
-  it('is not inferred from equal values alone', async () => {
-    await change({ 'store/new': '1', 'store/a': null });
-    expect(await node.run('revert -y store/new')).toMatchObject({
-      exit: 0,
-      stderr: expect.stringContaining('also changed 1 key ("store/a")'),
-    });
-  });
-
-  it('is mentioned as a possibility, without hidden names', async () => {
-    const { stderr } = await node.runReading(['store/'], 'revert --dry-run --prefix store/');
-    expect(stderr).toContain('revision 2 may include changes that were compacted');
-    expect(stderr).not.toContain('shop');
-  });
-});
-
-it('reverts numbered trees by their common prefix', async () => {
-  for (const value of '12') await change({ 'tenant1/a': value, 'tenant2/a': value });
-  expect((await node.run('revert -yq --prefix tenant')).stderr).toContain('[ambiguous-prefix]');
-  expect(await values()).toEqual({ 'tenant1/a': '1', 'tenant2/a': '1' });
-});
-
 it.each([
   ['c/a', ['c/a']],
   ['--prefix c/', ['c/a', 'c/b']],
@@ -339,14 +241,14 @@ it.each([
   expect(Object.values(await values())).toEqual(keys.map(() => 'good'));
 });
 
-it('in strict mode, reverts a sibling tree only with --include-siblings', async () => {
+it('reverts a sibling tree only with --include-siblings', async () => {
   await change({ 'shop/a': '1', 'shop-eu/a': '1' });
   await change({ 'shop/a': '2' });
   await node.run('revert -y --prefix shop');
   await change({ 'shop-eu/a': '2' });
   for (const to of ['', ' --to 1'])
-    await expectRefusal(`revert -y --strict --prefix shop${to}`, '--include-siblings');
-  await node.run('revert -y --strict --prefix shop --include-siblings');
+    await expectRefusal(`revert -y --prefix shop${to}`, '--include-siblings');
+  await node.run('revert -y --prefix shop --include-siblings');
   expect(await values()).toEqual({ 'shop/a': '1', 'shop-eu/a': '1' });
 });
 
@@ -376,7 +278,7 @@ it('explains an empty plan', async () => {
   expect(await why('c/a --to 4')).toBe('nothing has changed since revision 4');
   expect(await why('--undo 2')).toBe('the values already match revision 1');
   await change({ 'c/earlier': '1' });
-  await node.run('ttl c/a --set 1h');
+  await node.kv.set('c/a', '1', { leaseId: (await node.kv.grantLease(60_000)).id });
   expect(await why('--prefix c/')).toBe('all changed keys were skipped');
   expect(await values()).toEqual({ 'c/a': '1', 'c/earlier': '1' });
 });

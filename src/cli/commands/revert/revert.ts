@@ -41,6 +41,7 @@ const flags = [
     'force',
   ]),
   flag('--allow-empty', 'with --from-backup, delete the keys if the backup has none of them'),
+  flag('--allow-partial', 'skip the keys that cannot be restored, instead of failing'),
   siblingsFlag,
   ifRevFlag,
   ...applyFlags,
@@ -57,8 +58,8 @@ export const command = defineCommand({
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 8, 9],
   notes: `By default, undoes the last change to the key, or the last command under the prefix.
-Only the selected keys are changed. Locks and keys with a lease or TTL are skipped
-and reported on stderr.`,
+Only the selected keys are changed. A key gets the TTL that it has left, and is absent
+if it would have expired by now. Leased keys are skipped and reported on stderr.`,
   arguments: [argument('[key]', 'key to revert')],
   flags,
   connection: 'transfer',

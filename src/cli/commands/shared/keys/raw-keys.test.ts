@@ -36,7 +36,10 @@ it('--from-backup skips and reports it, instead of using another name', async ()
     stdout: expect.stringMatching(/^\{"key":"p\/a".*\n$/),
     stderr: expect.stringContaining('is not UTF-8'),
   });
-  const { stdout } = await cluster.run('revert --prefix p/ --from-backup - -yj', { stdin });
+  const revert = 'revert --prefix p/ --from-backup - -yj';
+  expect(await cluster.run(revert, { stdin })).toMatchObject({ exit: 2 });
+  expect(cluster.store.items.size).toBe(1);
+  const { stdout } = await cluster.run(`${revert} --allow-partial`, { stdin });
   const skipped = { reason: 'is not UTF-8' };
   expect(JSON.parse(stdout)).toMatchObject({ left_out: [skipped, skipped] });
   expect(cluster.store.items.size).toBe(2);

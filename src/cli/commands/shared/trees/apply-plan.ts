@@ -29,13 +29,15 @@ interface Step {
   readonly question: string | undefined;
   /** Overrides the default retry hint for commands that are not safe to simply rerun. */
   readonly retryHint?: string | undefined;
+  /** Whether the changes write the new names of a rename, which is recorded for `revert`. */
+  readonly isRename?: boolean | undefined;
 }
 
 interface SplitStep extends Step {
   readonly parts: readonly Changes[];
 }
 
-interface ApplyPlanOptions extends Pick<Step, 'question' | 'retryHint'> {
+interface ApplyPlanOptions extends Pick<Step, 'question' | 'retryHint' | 'isRename'> {
   /**
    * Prints an explanation of the plan. Called after the plan is printed, so the explanation is still on screen at the
    * confirmation prompt.
@@ -55,12 +57,12 @@ interface ApplyPlanOptions extends Pick<Step, 'question' | 'retryHint'> {
 export async function applyPlan(
   run: Run<ApplyOptions>,
   plan: Plan,
-  { question, retryHint, explain, details, afterwards }: ApplyPlanOptions,
+  { explain, details, afterwards, ...options }: ApplyPlanOptions,
 ): Promise<void> {
   const whole = { ...plan, changes: [...plan.changes, ...(afterwards?.changes ?? [])] };
   await printPlan(run, whole);
   await explain?.();
-  const main = { run, changes: plan.changes, question, retryHint };
+  const main = { run, changes: plan.changes, ...options };
   const { steps, revisions } = await planRevisions(run, afterwards ? [main, afterwards] : [main]);
   // Ask only once, and not at all if there is nothing to write.
   const needsQuestion = steps.length > 0 && steps.every((step) => step.question === undefined);
@@ -96,8 +98,8 @@ async function executeSteps(
   for (const { run, question } of steps) if (question !== undefined) await confirm(run, question);
   const revisions: number[] = [];
   let done = 0;
-  for (const { run, changes, parts, retryHint = rerunHint } of steps) {
-    const operation = { total, done, retryHint };
+  for (const { run, changes, parts, isRename, retryHint = rerunHint } of steps) {
+    const operation = { total, done, retryHint, isRename };
     revisions.push(await withTreeContext(run, (context) => writeParts(context, parts, operation)));
     done += changes.length;
   }
