@@ -1,4 +1,5 @@
 import { isIncompatible } from '../../../client/connection/connection-failure.ts';
+import { checkEmptyInputs } from '../../../node/start/prepare-start.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { formatHostPort } from '../../../shared/net/host-port.ts';
@@ -15,6 +16,7 @@ import { openDashboard, openRepl, requireTerminal } from '../shared/nodes/foregr
 import type { StartedNode } from '../shared/nodes/node-report.ts';
 import type { JoinOption } from './join.ts';
 import { joinIfInvited } from './join-option.ts';
+import { loadNodeConfig } from './node-config.ts';
 
 const limits = { probeMs: 2000 } as const;
 
@@ -66,6 +68,9 @@ async function joinFirst(
   }
   const { flags, notes } = await joinIfInvited(run, given, invitation);
   for (const note of notes) await printNote(run, note);
+  // The node checks this too, but only after creating its log file.
+  const loaded = await loadNodeConfig(run, flags);
+  if (loaded.config.bootstrap) await checkEmptyInputs(loaded);
   return flags;
 }
 
