@@ -91,6 +91,12 @@ it('does not discard a later change to another key of the command', async () => 
   expect(await pools()).toEqual([20, 20, 20, 20, 20, 20, 30]);
 });
 
+it('offers to undo both halves of a rename', async () => {
+  await node.run('set old 1');
+  const at = await undo(JSON.parse((await node.run('rename old app/a --overwrite -j')).stdout).rev);
+  expect(await at.shows('[ Undo all 2 keys ]')).toContain('renamed 1 key ("old")');
+});
+
 it('says that a change will wait while there is no leader', async () => {
   const at = await undo(await deploy(10));
   const updates = [{ type: 'cluster', value: { ...exampleCluster, leaderId: undefined } }] as const;

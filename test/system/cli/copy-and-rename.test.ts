@@ -48,6 +48,7 @@ it('moves a tree out of production only after its name was typed', async () => {
   expect(JSON.parse((await run(line, { typed: 'prod\n' })).stdout).revisions).toBe(2);
   expect((await run('get b/x')).stdout).toBe('1');
   expect((await run('get b/x -c prod')).exit).toBe(3);
+  expect((await run('revert b/x -y')).stderr).toContain('[partial-rename]');
 });
 
 it('applies up to the transaction limit in one revision, and warns beyond it', async () => {
