@@ -55,6 +55,9 @@ paths:
             Mokv-TTL-Ms:
               description: The remaining TTL in milliseconds. Omitted if the key does not expire.
               schema: { type: integer, format: int64 }
+            Mokv-Restricted: &restricted
+              description: Set on a list or watch if you may read only part of the prefix, so keys may be missing.
+              schema: { type: boolean }
           content:
             application/octet-stream: &value
               schema: { type: string, format: binary }
@@ -99,7 +102,7 @@ paths:
         - $ref: "#/components/parameters/IfMatchParameter"
         - $ref: "#/components/parameters/IfNoneMatchParameter"
       requestBody: &valueBody
-        description: The value. Its Content-Type is ignored.
+        description: The value. Its Content-Type is ignored, except that multipart/form-data is rejected.
         content:
           application/octet-stream: *value
       responses: &putResponses
@@ -111,14 +114,17 @@ paths:
         "204":
           description: The value was replaced.
           headers: *writeHeaders
-        "412": { $ref: "#/components/responses/ConditionFailedResponse" }
-        "413":
-          description: The value is larger than 1.5 MiB.
+        "411":
+          description: The request has neither a body nor a Content-Length, and would erase a value.
           content: &failure
             application/json:
               schema: { $ref: "#/components/schemas/Failure" }
+        "412": { $ref: "#/components/responses/ConditionFailedResponse" }
+        "413":
+          description: The value is larger than 1.5 MiB.
+          content: *failure
         "415":
-          description: The request has a Content-Encoding, which is not supported.
+          description: The request has a Content-Encoding or is multipart/form-data.
           content: *failure
         "422": { $ref: "#/components/responses/ReusedIdResponse" }
         "504": { $ref: "#/components/responses/OutcomeUnknownResponse" }
@@ -214,7 +220,9 @@ paths:
       responses:
         "200":
           description: One page of keys.
-          headers: *storeHeaders
+          headers:
+            Mokv-Revision: *revision
+            Mokv-Restricted: *restricted
           content:
             application/json: *pageJson
         "410": { $ref: "#/components/responses/CompactedResponse" }
@@ -238,6 +246,8 @@ paths:
       responses:
         "200":
           description: Server-sent events.
+          headers:
+            Mokv-Restricted: *restricted
           content:
             text/event-stream: *events
         "410": { $ref: "#/components/responses/CompactedResponse" }
@@ -389,6 +399,7 @@ components:
         items:
           type: array
           items: { $ref: "#/components/schemas/Item" }
+        restricted: { type: boolean, description: Set if you may read only part of the prefix. }
         next:
           {
             type: [string, "null"],
@@ -407,6 +418,7 @@ components:
       required: [id]
       properties:
         id: { type: string, description: The watch has sent every change up to this event ID. }
+        restricted: { type: boolean, description: Set if you may read only part of the prefix. }
     Failure:
       type: object
       required: [error]

@@ -32,7 +32,7 @@ export type ErrorCode = (typeof errorCodes)[number];
 export type ErrorReason =
   | ('absent-member' | 'behind' | 'leader-change' | 'leader-lost' | 'mixed-cluster' | 'restored')
   | ('no-cluster' | 'other-cluster' | 'no-authority' | 'overload' | 'store-full' | 'too-large')
-  | ('no-credential' | 'invalid-token' | 'wrong-password' | 'encoding' | 'recipe')
+  | ('no-credential' | 'invalid-token' | 'wrong-password' | 'encoding' | 'no-body' | 'recipe')
   | ('ambiguous-time' | 'kept-versions' | 'no-counter' | 'no-lease' | 'overflow' | 'users-changed')
   // Only the process that creates these reads them.
   | ('dropped' | 'key-mismatch' | 'misfit' | 'misplaced-word' | 'missing-field' | 'unresolved')

@@ -2655,6 +2655,9 @@ export namespace mokv {
 
             /** WatchResponse behind */
             behind?: (boolean|null);
+
+            /** WatchResponse restricted */
+            restricted?: (boolean|null);
         }
 
         /** Represents a WatchResponse. */
@@ -2680,6 +2683,9 @@ export namespace mokv {
 
             /** WatchResponse behind. */
             behind: boolean;
+
+            /** WatchResponse restricted. */
+            restricted: boolean;
 
             /**
              * Creates a new WatchResponse instance using the specified properties.

@@ -7431,6 +7431,7 @@ export const mokv = $root.mokv = (() => {
              * @property {Array.<mokv.v1.IWatchEvent>|null} [events] WatchResponse events
              * @property {boolean|null} [partial] WatchResponse partial
              * @property {boolean|null} [behind] WatchResponse behind
+             * @property {boolean|null} [restricted] WatchResponse restricted
              */
 
             /**
@@ -7489,6 +7490,14 @@ export const mokv = $root.mokv = (() => {
             WatchResponse.prototype.behind = false;
 
             /**
+             * WatchResponse restricted.
+             * @member {boolean} restricted
+             * @memberof mokv.v1.WatchResponse
+             * @instance
+             */
+            WatchResponse.prototype.restricted = false;
+
+            /**
              * Creates a new WatchResponse instance using the specified properties.
              * @function create
              * @memberof mokv.v1.WatchResponse
@@ -7527,6 +7536,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.partial);
                 if (message.behind != null && $Object.hasOwnProperty.call(message, "behind"))
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.behind);
+                if (message.restricted != null && $Object.hasOwnProperty.call(message, "restricted"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.restricted);
                 return writer;
             };
 
@@ -7597,6 +7608,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.behind = reader.bool();
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.restricted = reader.bool();
                             continue;
                         }
                     }

@@ -14,6 +14,7 @@ export type RequestHead = Readonly<
     | 'requiresLeader'
     | 'authority'
     | 'isTooLarge'
+    | 'contentType'
     | 'contentLength'
   > & { headers: PlainHeaders }
 >;
@@ -53,6 +54,7 @@ export function http2Exchange(stream: ServerStream, fields: RequestFields): Http
       requiresLeader,
       authority,
       isTooLarge,
+      contentType: fields.contentType,
       contentLength,
       headers,
     },

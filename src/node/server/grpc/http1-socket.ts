@@ -128,6 +128,7 @@ class Http1Exchange implements HttpExchange {
       userAgent: headers['user-agent'],
       authority,
       headers,
+      contentType: headers['content-type'],
       contentLength: headers['content-length'],
       isTooLarge: false, // Node rejects oversized headers itself
     };

@@ -27,8 +27,18 @@ export class WatchMessages {
   }
 
   /** Encodes a watch response with no events, such as a progress notification. */
-  mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind: boolean): Buffer {
-    return encodeResponse({ kind, revision, behind: isBehind || null });
+  mark(
+    kind: mokv.v1.WatchResponse.Kind,
+    revision: number,
+    isBehind: boolean,
+    isRestricted: boolean,
+  ): Buffer {
+    return encodeResponse({
+      kind,
+      revision,
+      behind: isBehind || null,
+      restricted: isRestricted || null,
+    });
   }
 
   initial(revision: number, items: readonly api.IItem[]): Buffer {

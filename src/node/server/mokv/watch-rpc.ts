@@ -232,7 +232,8 @@ export class WatchCall implements WatchEncoder {
   }
 
   #mark(kind: mokv.v1.WatchResponse.Kind, revision: number, isBehind = false): void {
-    this.#write(this.#messages.mark(kind, revision, isBehind));
+    const isRestricted = !this.#permission.covers(this.#permission.range);
+    this.#write(this.#messages.mark(kind, revision, isBehind, isRestricted));
     this.#knownRevision = revision;
   }
 

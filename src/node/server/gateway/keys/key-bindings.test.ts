@@ -58,6 +58,8 @@ it('has no more YAML aliases in the OpenAPI file than OpenAPI Generator accepts'
 describe.each(httpVersions)('/v1/keys over %s', (version) => {
   let server: TestServer;
   let client: HttpClient;
+  /** Node's HTTP/1.1 client would add Content-Length: 0. */
+  const noLength = version === 'HTTP/2' ? {} : { 'transfer-encoding': 'chunked' };
 
   beforeEach(async () => {
     server = await TestServer.start({ policy });
@@ -117,7 +119,8 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
     }
     for (const method of ['GET', 'PUT', 'DELETE'])
       await gives(412, `${method} a`, { 'if-match': '"9"' });
-    await gives(204, 'PUT a');
+    await gives(411, 'PUT a', noLength);
+    await gives(204, 'PUT a', { 'content-length': '0' });
     await gives(204, 'DELETE a');
     await gives(413, 'PUT a', {}, Buffer.alloc(limits.valueBytesMax + 1));
     await gives(415, 'PUT a', { 'content-encoding': 'gzip' });
@@ -223,6 +226,9 @@ describe.each(httpVersions)('/v1/keys over %s', (version) => {
       'PUT a?ttl=0s',
       'PUT a?ttl=1s&ttl=2s',
       'DELETE a?prefix',
+      'DELETE ',
+      'DELETE ?prefix',
+      'DELETE /v1/value?key=&prefix=true',
       'GET a?limit=1',
       'GET ?prefix=a',
       'GET ?prefix&page=null',

@@ -1,5 +1,6 @@
 import { api, type mokv } from '../../../../api/gen/messages.js';
 import { keysService, kvService } from '../../../../api/services.ts';
+import { errorFromFailure } from '../../../../api/status.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { bufferOf } from '../../../../shared/keys/byte-string.ts';
 import { splitRequestId } from '../../../../shared/keys/request-id.ts';
@@ -114,6 +115,16 @@ function putBinding(target: Target, head: RequestHead): HttpBinding {
       { metadata: { reason: 'encoding' } },
     );
   }
+  if (/^multipart\/form-data\s*(;|$)/i.test(head.contentType ?? '')) {
+    throw new MokvError(
+      'INVALID_ARGUMENT',
+      'multipart/form-data is not supported: the form would be stored as the value',
+      {
+        hint: 'send the value itself, e.g. with curl --data-binary @FILE; to store a form, use another Content-Type',
+        metadata: { reason: 'encoding' },
+      },
+    );
+  }
   const set = {
     key: target.key,
     ttlMs: parseTtl(target.text('ttl')),
@@ -150,20 +161,43 @@ function writeBinding(
       return reply(result.set.created ? 201 : 204, { etag: `"${revision}"`, ...headers });
     return result.delete?.deleted ? reply(204, headers) : errorReply(keyNotFound(key, revision));
   };
-  if (condition === undefined) {
+  // Without a Content-Length, an empty body is a missing one, which must not erase a value.
+  const mayLackBody =
+    head.method === 'PUT' && head.contentLength === undefined && !condition?.absent;
+  let lacksBody = false;
+  const toOperation = (body: Buffer): mokv.v1.IOperation => {
+    lacksBody = mayLackBody && body.length === 0;
+    const write = toWrite(body);
+    return lacksBody ? { set: { ...write.set, condition: { empty: true } } } : write;
+  };
+  const toErrorReply = (error: MokvError): Reply =>
+    errorReply(lacksBody && error.code === 'CONDITION_FAILED' ? missingBodyError(key) : error);
+  const toTxn = (body: Buffer) => ({
+    ...toConditionalTxn(precondition, key, toOperation(body)),
+    ...common,
+  });
+  const toSet = (body: Buffer) => ({
+    condition: condition ?? null,
+    ...toOperation(body).set,
+    ...common,
+  });
+  const toTxnReply = ({ revision, results }: mokv.v1.ITxnResponse): Reply =>
+    toReply(revision ?? 0, results?.[0]);
+  const toSetReply = (set: api.ISetResponse): Reply => toReply(set.revision ?? 0, { set });
+  if (condition === undefined)
+    return createBinding(keysService.txn, toTxn, toTxnReply, toErrorReply);
+  // Two conditions need a transaction, and so read permission. A batch defers that choice until the body has arrived.
+  if (mayLackBody && condition) {
     return createBinding(
-      keysService.txn,
-      (body) => ({ ...toConditionalTxn(precondition, key, toWrite(body)), ...common }),
-      ({ revision, results }) => toReply(revision, results[0]),
+      keysService.batch,
+      (body) => ({ operations: [body.length === 0 ? { txn: toTxn(body) } : { set: toSet(body) }] }),
+      ({ results: [{ txn, set, failure } = {}] }) => {
+        if (txn) return toTxnReply(txn);
+        return set ? toSetReply(set) : toErrorReply(errorFromFailure(failure ?? {}));
+      },
     );
   }
-  if (head.method === 'PUT') {
-    return createBinding(
-      kvService.set,
-      (body) => ({ ...toWrite(body).set, condition, ...common }),
-      (set) => toReply(set.revision, { set }),
-    );
-  }
+  if (head.method === 'PUT') return createBinding(kvService.set, toSet, toSetReply, toErrorReply);
   return createBinding(
     kvService.delete,
     () => ({ key, condition, ...common }),
@@ -181,6 +215,14 @@ function parseIdempotencyKey({
       .toString()
       .replace(/^"(.*)"$/, '$1'),
   );
+}
+
+function missingBodyError(key: string): MokvError {
+  const message = `the request has no body, so it would erase the value of ${quoted(key)}`;
+  return new MokvError('INVALID_ARGUMENT', message, {
+    hint: "nothing was written; to store an empty value, send Content-Length: 0, e.g. with curl -d ''",
+    metadata: { reason: 'no-body' },
+  });
 }
 
 function preconditionFailedReply(revision: number): Reply {

@@ -3,7 +3,7 @@ import { keysService } from '../../../../api/services.ts';
 import { jsonText, quoted } from '../../../../shared/text/quoted.ts';
 import { invalid } from '../../errors.ts';
 import type { HttpBinding } from '../http-call.ts';
-import { createBinding, errorReply, itemFields, reply } from './replies.ts';
+import { createBinding, errorReply, itemFields, reply, restrictionHeader } from './replies.ts';
 import type { Target } from './target.ts';
 
 const limits = { pageKeysDefault: 1000 } as const;
@@ -45,12 +45,14 @@ export function listBinding(target: Target, state: mokv.v1.IRangeRequest): HttpB
   }
 
   function* formatResponse(
-    { items, revision, last, more }: mokv.v1.RangeResponse,
+    { items, revision, last, more, restricted }: mokv.v1.RangeResponse,
     isFirst: boolean,
   ): Iterable<string> {
     if (isFirst) yield `{"rev":${revision},"items":[`;
     for (const item of items) yield formatItem(item);
-    if (last) yield `],"next":${jsonText(more ? encodePageToken({ revision, ...next }) : null)}}\n`;
+    if (!last) return;
+    const token = more ? encodePageToken({ revision, ...next }) : null;
+    yield `],${restricted ? '"restricted":true,' : ''}"next":${jsonText(token)}}\n`;
   }
 
   return createBinding(
@@ -61,7 +63,11 @@ export function listBinding(target: Target, state: mokv.v1.IRangeRequest): HttpB
       hasStarted = true;
       return reply(
         200,
-        { 'content-type': 'application/json', 'mokv-revision': `${response.revision}` },
+        {
+          'content-type': 'application/json',
+          'mokv-revision': `${response.revision}`,
+          ...restrictionHeader(response.restricted),
+        },
         text,
       );
     },

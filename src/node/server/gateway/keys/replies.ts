@@ -40,6 +40,7 @@ const statusByCode: Partial<Record<ErrorCode, number>> = {
 };
 
 const statusByReason: Readonly<Record<string, number>> = {
+  'no-body': 411,
   'too-large': 413,
   encoding: 415,
   'store-full': 507,
@@ -66,6 +67,11 @@ export function createBinding<Request, Response>(
     toReply: (message) => toReply(method.responseDeserialize(message)),
     toFailureReply: (failure) => toErrorReply(errorFromCallStatus(failure)),
   };
+}
+
+/** Tells the client that its permissions cover only part of a listed or watched range. */
+export function restrictionHeader(isRestricted: boolean | null | undefined): Reply['headers'] {
+  return isRestricted ? { 'mokv-restricted': 'true' } : {};
 }
 
 export function reply(status: number, headers: Reply['headers'], body: Reply['body'] = []): Reply {

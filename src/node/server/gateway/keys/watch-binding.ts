@@ -6,7 +6,14 @@ import { jsonText, quoted } from '../../../../shared/text/quoted.ts';
 import { invalid } from '../../errors.ts';
 import type { RequestHead } from '../../grpc/http-exchange.ts';
 import type { HttpBinding, Reply } from '../http-call.ts';
-import { createBinding, errorJson, errorReply, itemFields, reply } from './replies.ts';
+import {
+  createBinding,
+  errorJson,
+  errorReply,
+  itemFields,
+  reply,
+  restrictionHeader,
+} from './replies.ts';
 import type { Target } from './target.ts';
 
 /** Streams changes to a key or prefix as server-sent events. */
@@ -47,6 +54,7 @@ class EventStream {
   /** When resuming mid-revision, the ID of the client's last event. Events are skipped up to and including it. */
   #skipThroughId: string | undefined;
   #hasStarted = false;
+  #isRestricted = false;
   #isOver: boolean;
 
   constructor(target: Target, head: RequestHead) {
@@ -73,8 +81,9 @@ class EventStream {
     this.#skipThroughId = key && id;
   }
 
-  toReply({ events, revision, partial }: mokv.v1.WatchResponse): Reply {
+  toReply({ events, revision, partial, restricted }: mokv.v1.WatchResponse): Reply {
     this.#hasStarted = true;
+    this.#isRestricted ||= restricted;
     const texts = events.length === 0 ? [this.#progress(revision)] : [];
     for (const [at, event] of events.entries()) {
       const next = events[at + 1];
@@ -105,7 +114,8 @@ class EventStream {
 
   /** X-Accel-Buffering stops nginx from buffering the events. */
   #reply(body: Reply['body']): Reply {
-    return reply(200, { 'content-type': this.#contentType, 'x-accel-buffering': 'no' }, body);
+    const headers = { 'content-type': this.#contentType, 'x-accel-buffering': 'no' };
+    return reply(200, { ...headers, ...restrictionHeader(this.#isRestricted) }, body);
   }
 
   /** Advances an idle watch's resume point, so that it does not fall behind compaction. */
@@ -121,7 +131,8 @@ class EventStream {
    * the field name alone, which the standard defines as empty data.
    */
   #position(id: string): string {
-    const data = this.#isEventSource ? `data: ${jsonText({ id })}` : 'data';
+    const restricted = this.#isRestricted || undefined;
+    const data = this.#isEventSource ? `data: ${jsonText({ id, restricted })}` : 'data';
     const event = this.#mayReconnect ? `event: progress\n${data}\n` : '';
     return `: keep-alive\nid: ${id}\n${event}\n`;
   }
