@@ -72,7 +72,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
 
   // Files
   'empty-backup': [
-    '`revert --from-backup` only deletes keys, because the backup can restore none of the selected ones',
+    '`snapshot restore`, `from-etcd` or `revert --from-backup` only deletes keys, because its source has none',
     '`--allow-empty`',
   ],
   'ambiguous-format': [

@@ -54,6 +54,7 @@ describe('a snapshot file', () => {
         keyBytes: 3,
         valueBytes: 4,
         keptBytes: 0,
+        lastExpiryMs: Number.POSITIVE_INFINITY,
         marksLeases: false,
         users: 0,
         roles: 0,

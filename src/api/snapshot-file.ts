@@ -54,6 +54,8 @@ export interface SnapshotContents {
   readonly keyBytes: number;
   readonly valueBytes: number;
   readonly expiringKeys: number;
+  /** When the last key expires, in Unix milliseconds. Infinity if one is permanent, and 0 without keys. */
+  readonly lastExpiryMs: number;
   /** Total size of the retention rules and retained versions. */
   readonly keptBytes: number;
   readonly size: BackupSize;
@@ -289,6 +291,7 @@ class RecordCounter {
   #keyBytes = 0;
   #valueBytes = 0;
   #expiringKeys = 0;
+  #lastExpiryMs = 0;
   #keptBytes = 0;
   readonly #size = emptyBackupSize();
   #subjects: readonly mokv.v1.IStoredSubject[] = [];
@@ -321,6 +324,7 @@ class RecordCounter {
       keyBytes: this.#keyBytes,
       valueBytes: this.#valueBytes,
       expiringKeys: this.#expiringKeys,
+      lastExpiryMs: this.#lastExpiryMs,
       keptBytes: this.#keptBytes,
       size: this.#size,
       users: this.#subjects.filter(({ isRole }) => !isRole).length,
@@ -349,6 +353,7 @@ class RecordCounter {
     this.#keyBytes += key.length;
     this.#valueBytes += value.length;
     if (expiresAtMs > 0) this.#expiringKeys += 1;
+    this.#lastExpiryMs = Math.max(this.#lastExpiryMs, expiresAtMs || Number.POSITIVE_INFINITY);
     countItem(this.#size, key.length + value.length, stamp.length, expiresAtMs > 0);
   }
 

@@ -5,19 +5,29 @@ const node = nodeForEachTest({ sharesClient: true });
 const warning = 'permission to read only some of the keys';
 
 it.each([
-  ['export app/', 0],
-  ['export app/ -o yaml -q', 0],
+  ['export app/', 5],
+  ['export app/ -o yaml -q --allow-partial', 0],
+  ['exists --match app/*/url', 5],
+  ['exists --match app/*/url --allow-partial', 3],
   ['count app/', 0],
   ['list app/', 0],
+  ['ls app/', 0],
+  ['lock --list app/', 0],
+  ['watch app/ --initial --count 1', 0],
   ['get --prefix app/', 0],
   ['history --prefix app/', 0],
-  ['delete --match app/*/x -y', 0],
-  ['ttl --prefix app/ --set 1h -y', 0],
+  ['delete --match app/*/x -y', 5],
+  ['ttl --prefix app/ --set 1h -y', 5],
   ['revert --prefix app/ -y', 5],
 ])('%s reports partial permissions, even if no key is hidden', async (line, exit) => {
   await node.kv.set('app/web/port', '80');
-  const options = { isTerminal: /^(list|history)/.test(line) };
-  const partial = await node.runReading(['app/web/', 'qa/'], line, options);
+  const partial = await node.runReading(['app/web/', 'qa/'], line);
   expect(partial).toMatchObject({ exit, stderr: expect.stringContaining(warning) });
-  expect((await node.runReading(['app/', 'qa/'], line, options)).stderr).not.toContain(warning);
+  expect((await node.runReading(['app/', 'qa/'], line)).stderr).not.toContain(warning);
+});
+
+it('exists succeeds silently if a readable key matches', async () => {
+  await node.kv.set('app/web/port', '80');
+  const result = await node.runReading(['app/web/'], 'exists --prefix app/');
+  expect(result).toMatchObject({ exit: 0, stderr: '' });
 });

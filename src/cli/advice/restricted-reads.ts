@@ -24,7 +24,7 @@ export function requireWholeRange(
 export function warnIfRestricted(
   { stderr }: CommandContext,
   range: KeyRange,
-  consequence: string,
+  consequence = 'some may be missing',
 ): RestrictionListener {
   let hasWarned = false;
   return {
@@ -33,9 +33,4 @@ export function warnIfRestricted(
       hasWarned = true;
     },
   };
-}
-
-/** Warns only on a terminal, since scripts routinely list just the keys they can read. */
-export function noteIfRestricted(context: CommandContext, range: KeyRange): RestrictionListener {
-  return context.stdout.isTTY ? warnIfRestricted(context, range, 'some may be missing') : {};
 }

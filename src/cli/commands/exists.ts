@@ -1,6 +1,7 @@
 import { hasKey, readKeys } from '../../client/keys/read-keys.ts';
 import { sh } from '../../shared/text/hint.ts';
 import { folderCandidates, folderHint } from '../advice/folder-hint.ts';
+import { allowPartialFlag, requireWholeRange } from '../advice/restricted-reads.ts';
 import { consistencyFlags, withReadClient } from '../framework/arguments/consistency-option.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import {
@@ -14,7 +15,11 @@ import { defineCommand, type Run } from '../framework/command-context.ts';
 import { ReportedExit } from '../framework/exit-codes.ts';
 import { isJson, printJson, printNote, write } from '../framework/output/output.ts';
 
-const flags = [...selectionFlags('succeed if any key has this prefix'), ...consistencyFlags];
+const flags = [
+  ...selectionFlags('succeed if any key has this prefix'),
+  allowPartialFlag,
+  ...consistencyFlags,
+];
 
 export const command = defineCommand({
   sentence: 'Check whether keys exist at a single revision; exits with 3 if not.',
@@ -62,9 +67,15 @@ async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promis
 }
 
 async function anyExists(run: Run<typeof flags>, selection: Selection): Promise<boolean> {
+  let isRestricted = false;
+  const onRestricted = (): void => {
+    isRestricted = true;
+  };
   const exists = await withReadClient(run, (client, read) =>
-    hasKey(client, selection.range, { ...read, ...selection.matching }),
+    hasKey(client, selection.range, { ...read, ...selection.matching, onRestricted }),
   );
+  if (isRestricted && !exists)
+    requireWholeRange(run, selection.range, 'a matching key may be hidden').onRestricted?.();
   if (isJson(run.options.output)) await printJson(run, [{ exists }]);
   if (exists) return true;
   const { message, hint } = emptySelectionError(run, 'exists', selection);

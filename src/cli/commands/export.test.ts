@@ -25,7 +25,11 @@ describe('mokv export from a mökv server', () => {
 
   it.each(['export', 'list'])('is suggested by %s', async (command) => {
     const stderr = expect.stringContaining('--keys-from');
-    expect(await run(command)).toEqual({ exit: 1, items: [], stderr });
+    expect(await run(command)).toEqual({
+      exit: 1,
+      items: command === 'export' ? ['failed'] : [],
+      stderr,
+    });
   });
 
   it('reads each named key that exists, once', async () => {
@@ -35,7 +39,7 @@ describe('mokv export from a mökv server', () => {
 
   it('prints the keys it found and fails if any are missing', async () => {
     const stderr = expect.stringContaining('found 1 of 2 keys');
-    expect(await exportOf('a')).toEqual({ exit: 4, items: ['a=1'], stderr });
+    expect(await exportOf('a')).toEqual({ exit: 4, items: ['a=1', 'failed'], stderr });
   });
 
   it('fails if a value changes during the export', async () => {
@@ -73,6 +77,9 @@ describe('mokv export from a mökv server', () => {
       .split('\n')
       .slice(0, -1)
       .map((line) => JSON.parse(line));
-    return { ...result, items: records.map(({ key, value }) => `${key}=${value}`) };
+    return {
+      ...result,
+      items: records.map(({ key, value, error }) => (error ? 'failed' : `${key}=${value}`)),
+    };
   }
 });

@@ -12,9 +12,10 @@ import { noteKeys } from '../../trees/context.ts';
 import { formatEnv } from '../../trees/formats/env-file.ts';
 import { formatYaml } from '../../trees/formats/format-yaml.ts';
 import { readKeyNames, readNamedKeys } from '../../trees/formats/read-go-keys.ts';
-import { filterExpiring, isPermanent, withoutLeased } from '../../trees/read-items.ts';
+import { filterExpiring, withoutLeased } from '../../trees/read-items.ts';
+import type { Backup } from '../../trees/revert/from-backup.ts';
 import { endsMidSegment } from '../../trees/tree-prefix.ts';
-import { warnIfRestricted } from '../advice/restricted-reads.ts';
+import { allowPartialFlag, requireWholeRange } from '../advice/restricted-reads.ts';
 import { asOfFlags } from '../framework/arguments/as-of-options.ts';
 import { withTransferClient } from '../framework/arguments/connection-options.ts';
 import { flag } from '../framework/arguments/flags.ts';
@@ -32,9 +33,11 @@ import {
 import { readLines } from '../framework/arguments/read-input.ts';
 import { defineCommand, type LocalRun, type Run } from '../framework/command-context.ts';
 import { type FolderContext, relativeKeyPath } from '../framework/output/key-to-paste.ts';
-import { BufferedOutput, printNote, printWarning } from '../framework/output/output.ts';
+import { printNote, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
+import type { SchemaParts } from '../framework/output/schema-parts.ts';
 import { renderValue } from '../framework/output/value-output.ts';
+import { printExportDocument, printExportLines } from './shared/export-output.ts';
 import { keysUnavailableError } from './shared/keys/list-entries.ts';
 import { SkippedKeys } from './shared/keys/skipped-keys.ts';
 import { readBackup } from './shared/read-backup.ts';
@@ -51,6 +54,11 @@ const flags = [
     '--from-backup <file>',
     'read a backup file, or - for stdin, instead of a cluster',
   ).conflicts(['rev', 'at', 'keysFrom']),
+  flag(
+    '--include-expiring',
+    'with --from-backup, include expired keys, and keys with a TTL that may be locks',
+  ),
+  allowPartialFlag,
   flag('--keep-names', 'with -o env, preserve the case of names and only replace / with _'),
   flag('--unquote-numbers', 'with -o yaml, print decimals such as 3.7 as numbers, not strings'),
   flag('--literal-keys', 'print folder keys as entries, and split Kubernetes labels at their /'),
@@ -68,66 +76,73 @@ export const command = defineCommand({
     'mokv export app/ --from-backup backup.snap',
   ],
   exitCodes: [0, 1, 2, 3, 4, 5, 6, 8],
-  notes: `All keys are read at one revision. The export is complete if it exits with 0 and no warnings.
-Leased keys (locks, elections) are exported with their lease_id and skipped by import; a backup has only their TTL.
+  notes: `All keys are read at one revision. A failed export ends with a line that apply and import reject.
+Leased keys (locks, elections) are exported with their lease_id and skipped by import.
 -o yaml and -o env omit metadata and strip the prefix, for use with 'mokv apply --prefix'.`,
   arguments: [prefixArgument],
   flags,
   formats: ['json', 'ndjson', 'yaml', 'env'],
   connection: 'transfer',
   // One JSON document per key.
-  schema: ({ exportedKeySchema }) => exportedKeySchema,
+  schema: exportSchema,
   traits: { isPaged: true },
   action: exportKeys,
 });
 
 type Entries = AsyncIterable<RangeEntry | Item> | Iterable<Item>;
 
+type Print = (item: Item, now?: number) => Promise<unknown> | undefined;
+
 async function exportKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
+  const { output, prefix: literalPrefix } = run.options;
+  if (output === 'yaml' || output === 'env') {
+    return printExportDocument(run, async () => {
+      const { prefix = '' } = parsePrefixSelection(argument, run.options).range;
+      if (literalPrefix === undefined && endsMidSegment(prefix))
+        throw missingSlashError(run, prefix);
+      const items: Item[] = [];
+      await readSelected(run, argument, (item) => void items.push(item));
+      return formatTreeDocument(run, items, prefix);
+    });
+  }
+  await printExportLines(run, async (add) => {
+    const skipped = new SkippedKeys(run);
+    await readSelected(run, argument, async (item, now) =>
+      add(await formatExportLine(item, skipped, now)),
+    );
+    skipped.end();
+  });
+}
+
+async function readSelected(
+  run: Run<typeof flags>,
+  argument: string | undefined,
+  print: Print,
+): Promise<void> {
   const selection = parsePrefixSelection(argument, run.options);
-  const { fromBackup, output: format } = run.options;
-  const { prefix = '' } = selection.range;
-  const isTree = format === 'yaml' || format === 'env';
-  if (isTree && run.options.prefix === undefined && endsMidSegment(prefix))
-    throw missingSlashError(run, prefix);
-  const tree: Item[] = [];
-  const output = new BufferedOutput(run.stdout);
-  const skipped = new SkippedKeys(run);
+  const { fromBackup } = run.options;
   let isEmpty = true;
-  const print = async (items: Entries, now?: number): Promise<void> => {
+  const printAll = async (items: Entries, now?: number): Promise<void> => {
     const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
     try {
       for await (const item of items) {
         if (!('key' in item)) continue;
-        if (isTree) tree.push(item);
-        else await output.add(await formatExportLine(item, skipped, now));
+        await print(item, now);
         progress.add(1);
         isEmpty = false;
       }
-      progress.end();
-      if (isTree) await output.add(await formatTreeDocument(run, tree, prefix));
     } finally {
       progress.end();
-      await output.flush();
     }
   };
-  if (fromBackup === undefined) await readCluster(run, selection, argument, print);
+  if (fromBackup === undefined) await readCluster(run, selection, argument, printAll);
   else {
-    const { items } = await readBackup(run, fromBackup, createKeyFilter(selection));
-    if (items.length === 0 && argument?.includes('*'))
-      throw patternAsPrefixError(run, 'export', argument);
+    const backup = await readBackup(run, fromBackup, createKeyFilter(selection));
+    isEmpty = backup.items.length === 0;
+    if (isEmpty && argument?.includes('*')) throw patternAsPrefixError(run, 'export', argument);
     const now = unixTimeMs();
-    await print(isTree ? await withoutExpiring(run, items) : items, now);
-    const alive = items.filter(({ expiresAtMs = 0 }) => expiresAtMs > now).map(({ key }) => key);
-    if (!isTree && alive.length > 0) {
-      await printWarning(
-        run,
-        `a backup stores a lease as a TTL, so this may include locks: ${formatKeyCount(alive)}`,
-        'an imported lock blocks others until it expires; -o yaml leaves these keys out',
-      );
-    }
+    await printAll(await selectCurrent(run, backup, now), now);
   }
-  skipped.end();
   if (!isEmpty) return;
   // Warn even with JSON output, because an empty export could be mistaken for a valid backup.
   const { message, hint } = emptySelectionError(run, 'export', selection);
@@ -144,7 +159,7 @@ async function readCluster(
   const past = run.options.rev ?? run.options.at;
   const names =
     keysFrom === undefined ? undefined : await readKeyNames(keysFrom, readLines(run, keysFrom));
-  const restriction = warnIfRestricted(run, selection.range, 'the export may be incomplete');
+  const restriction = requireWholeRange(run, selection.range, 'the export may be incomplete');
   try {
     await withTransferClient(run, async (client, call) => {
       // For a historical read, narrow the range to the literal prefix of the --match pattern, because versions kept by
@@ -163,10 +178,22 @@ async function readCluster(
   }
 }
 
-/** A backup stores a lease as a TTL, so any expiring key may be a lock, which `apply` would make permanent. */
-async function withoutExpiring(run: LocalRun, items: readonly Item[]): Promise<Item[]> {
-  await noteKeys(reporterOf(run), filterExpiring(items), 'skipped: had a TTL or lease');
-  return items.filter(isPermanent);
+/** Skips expired keys, and all keys with a TTL if any of them may be a lock, which a copy would take or block. */
+async function selectCurrent(
+  run: LocalRun<typeof flags>,
+  { items, marksLeases }: Backup,
+  now: number,
+): Promise<readonly Item[]> {
+  const isKept = ({ expiresAtMs }: Item): boolean =>
+    expiresAtMs === undefined || (marksLeases && expiresAtMs > now);
+  const skipped = items.filter((item) => !isKept(item)).map(({ key }) => key);
+  if (run.options.includeExpiring || skipped.length === 0) return items;
+  const why = marksLeases
+    ? 'already expired'
+    : 'a backup from 0.6.0 or older does not tell a TTL from the lease of a lock';
+  const hint = 'to export them, add --include-expiring';
+  await printWarning(run, `${formatKeyCount(skipped)} skipped: ${why}`, hint);
+  return items.filter(isKept);
 }
 
 /**
@@ -180,10 +207,6 @@ function missingSlashError(place: FolderContext, prefix: string): MokvError {
   });
 }
 
-/**
- * Formats the whole YAML or .env document in memory, so that an error can't leave partial output. Running `apply
- * --prune` on a partial export would delete the keys missing from it.
- */
 async function formatTreeDocument(
   run: Run<typeof flags>,
   all: readonly Item[],
@@ -202,6 +225,11 @@ async function formatTreeDocument(
   const text = format(items, prefix, { ...run.options, onNote });
   await noteKeys(reporter, filterExpiring(items), 'exported without TTL');
   return renderValue(Buffer.from(text), run.options, run.stdout);
+}
+
+export function exportSchema({ z, exportedKeySchema }: SchemaParts) {
+  const error = z.string().optional().describe('only in the last line of a failed export');
+  return exportedKeySchema.extend({ error });
 }
 
 /**

@@ -13,6 +13,8 @@ import { argument, flag } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printNote, printResult } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
+import { warnOrRefuse } from '../framework/safety.ts';
+import { allowEmptyFlag, checkEmptyRestore } from './shared/empty-restore.ts';
 
 const flags = [
   flag('--etcd-cacert <file>', 'CA certificate for the etcd servers'),
@@ -23,6 +25,7 @@ const flags = [
     '--allow-writes',
     'continue if etcd receives writes during the copy; those writes are not copied',
   ),
+  allowEmptyFlag,
   flag('--dry-run', 'read and validate the data without changing anything'),
   ...confirmFlags,
 ];
@@ -81,6 +84,7 @@ async function migrateFromEtcd(
     }
     const mustStayEmpty = present === 0 && !yes && !dryRun;
     const etcd = await EtcdReader.begin(connection, allowWrites ? 'allowed' : 'refused');
+    if (etcd.keys === 0) warnOrRefuse(run, checkEmptyRestore(run, 'etcd has no keys', present));
     const progress = createProgress(run, { label: 'copying', unit: 'keys', total: etcd.keys });
     let leases = 0;
     const { revision, keys, keysBefore } = await restore(run, target, async function* () {

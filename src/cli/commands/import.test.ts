@@ -34,6 +34,16 @@ describe('a mokv export', () => {
     );
   });
 
+  it.each(['import -', 'apply - -y'])(
+    '%s leaves a live key alone if its record has expired',
+    async (words) => {
+      cluster.setKeys({ a: 'live' });
+      const stdin = lines([{ key: 'a', value: 'old', rev: 7, create_rev: 7, ttl_ms: 1 }]);
+      const stderr = expect.stringContaining('1 key ("a") skipped: already expired');
+      expect(await imported(stdin, words)).toEqual({ exit: 0, stderr, keys: { a: 'live' } });
+    },
+  );
+
   it('may contain null fields and escaped surrogate pairs', async () => {
     const line =
       '{"key":"a","value":"\\ud83d\\ude00","value_b64":null,"ttl_ms":null,"lease_id":null}';
@@ -118,7 +128,7 @@ describe('a Consul export', () => {
     expect((await imported(stdin)).keys).toMatchObject({ 'app/db': 'postgres' });
   });
 
-  it('warns of a value that was edited by hand and happens to be Base64', async () => {
+  it('rejects a value that was edited by hand and happens to be Base64', async () => {
     const stdin = JSON.stringify([...records, { key: 'port', flags: 0, value: '8080' }]);
     expect((await imported(stdin)).stderr).toContain(
       '1 key ("port") decoded from Base64 to binary',
@@ -147,10 +157,19 @@ describe('NDJSON with custom fields', () => {
       ],
     ],
     [['aGk=', 'aG8=', 'web-1'].map((value, at) => ({ key: `k${at}`, value, flags: 0 }))],
-    [[{ key: 'a', value: '1', kvs: [1] }]],
-  ])('is stored as written: %j', async (records) => {
+  ])('needs --format if it could be from Consul: %j', async (records) => {
     const keys = Object.fromEntries(records.map(({ key, value }) => [key, value]));
-    expect(await imported(lines(records))).toMatchObject({ exit: 0, keys });
+    const stderr = expect.stringContaining('[ambiguous-value]');
+    expect(await imported(lines(records))).toEqual({ exit: 2, stderr, keys: {} });
+    expect(await imported(lines(records), 'import - --format mokv')).toMatchObject({
+      exit: 0,
+      keys,
+    });
+  });
+
+  it.each([{ kvs: [1] }, { flags: 0 }])('is stored as written with %j', async (fields) => {
+    const stdin = lines([{ key: 'a', value: 'web-1', ...fields }]);
+    expect(await imported(stdin)).toMatchObject({ exit: 0, keys: { a: 'web-1' } });
   });
 
   it.each([
@@ -163,9 +182,9 @@ describe('NDJSON with custom fields', () => {
   });
 });
 
-it('reports that keys before a bad record may have been written', async () => {
+it('reports how many keys were written before a bad record', async () => {
   expect((await imported('{"key":"a","value":"1"}\nx\n')).stderr).toContain(
-    'the 1 key before this error may have been written',
+    '0 keys imported before this error',
   );
 });
 

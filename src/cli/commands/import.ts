@@ -1,12 +1,13 @@
 import { inChangeset } from '../../client/keys/changeset.ts';
 import type { ImportedItem, ImportResult } from '../../client/kv-api.ts';
 import { hasCode, wrapError } from '../../shared/failures.ts';
+import { isStream } from '../../shared/files/stream-file.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { advice, sh } from '../../shared/text/hint.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { exportFormats, isConfigFileName } from '../../trees/formats/file-format.ts';
-import { readJsonRecords } from '../../trees/formats/json-records.ts';
+import { readJsonRecords, rejectFailedExport } from '../../trees/formats/json-records.ts';
 import { ExportReader } from '../../trees/formats/read-export.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
 import { withTransferClient } from '../framework/arguments/connection-options.ts';
@@ -37,8 +38,8 @@ export const command = defineCommand({
     "etcdctl get '' --prefix -w json | mokv import -",
   ],
   exitCodes: [0, 2, 5, 6, 7],
-  notes: `The JSON may be pretty-printed, an array, or one key per line. Leased keys, Consul flags and
-non-UTF-8 keys are skipped and reported on stderr. Non-UTF-8 keys also cause exit code 2.`,
+  notes: `The JSON may be pretty-printed, an array, or one key per line. Leased and expired keys, Consul flags
+and non-UTF-8 keys are skipped and reported on stderr. Non-UTF-8 keys also cause exit code 2.`,
   arguments: [argument('<file>', 'mokv, Consul or etcd export, or - for stdin')],
   flags,
   connection: 'transfer',
@@ -62,28 +63,36 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   const { prefix = '', ifAbsent, dryRun = false } = run.options;
   const progress = createProgress(run, { label: 'importing', unit: 'keys' });
   const reader = new ExportReader(run.options.format);
-  // Save any error from reading the file, so it can be reported instead of the less useful RPC error that follows.
   let failure: unknown;
   let sent = 0;
+  let processed = 0;
   // Once keys have been sent, answering no could not leave the store unchanged.
   const onRisk = (risk: Risk) => (sent === 0 ? checkSafety : warnOrRefuse)(run, risk);
   async function* items(): AsyncGenerator<ImportedItem, void, void> {
     try {
+      await rejectIncompleteFile(run, file);
       for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
         yield { ...item, key: checkKey(`${prefix}${item.key}`) };
         progress.add(1);
         sent += 1;
       }
     } catch (error) {
-      if (sent === 0) failure = withApplyHint(run, error, file);
-      else failure = dryRun ? error : withPartialWrite(error, sent);
+      failure = error;
       throw error;
     }
   }
+  const onProgress = (done: { readonly sent: number }): void => {
+    processed = dryRun ? 0 : done.sent;
+  };
   const result = await withTransferClient(run, async (client, call) => {
     const write = dryRun ? call : await inChangeset(client, call);
-    return client.import(items(), { ...write, ifAbsent, dryRun }).catch((error: unknown) => {
-      throw failure ?? error;
+    const options = { ...write, ifAbsent, dryRun, onProgress };
+    return client.import(items(), options).catch((error: unknown) => {
+      if (!hasCode(error, 'USAGE') || !hasCode(failure, 'USAGE')) throw error;
+      if (sent === 0) throw withApplyHint(run, failure, file);
+      // The client reports an error in the input only between batches, so the count is exact.
+      const message = `${failure.message}; ${count(processed, 'key')} imported before this error`;
+      throw wrapError(failure, { message });
     });
   }).finally(() => progress.end());
   await print(run, result, reader.leased.count);
@@ -99,15 +108,14 @@ function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): un
   return wrapError(error, { hint });
 }
 
-/**
- * Adds a note to a parse error that some keys may already have been written. Imports are streamed, so the records
- * before the invalid one have already been sent.
- */
-function withPartialWrite(error: unknown, sent: number): unknown {
-  if (!hasCode(error, 'USAGE')) return error;
-  return wrapError(error, {
-    message: `${error.message}; the ${count(sent, 'key')} before this error may have been written`,
-  });
+/** Finds a failed or truncated export before any write. Splitting a file costs a quarter of parsing it. */
+async function rejectIncompleteFile(run: Run<typeof flags>, file: string): Promise<void> {
+  if (file === '-' || (await isStream(file))) return;
+  for await (const record of readJsonRecords(openInput(run, file))) {
+    // The reader has better errors for a file that is not an export.
+    if (!record.text.startsWith('{')) return;
+    rejectFailedExport(record);
+  }
 }
 
 async function print(

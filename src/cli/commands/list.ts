@@ -1,4 +1,4 @@
-import { noteIfRestricted } from '../advice/restricted-reads.ts';
+import { warnIfRestricted } from '../advice/restricted-reads.ts';
 import { consistencyFlags, withReadClient } from '../framework/arguments/consistency-option.ts';
 import {
   emptySelectionError,
@@ -61,7 +61,7 @@ async function list(run: Run<typeof flags>, argument: string | undefined): Promi
     const request = {
       ...options,
       ...read,
-      ...noteIfRestricted(run, selection.range),
+      ...warnIfRestricted(run, selection.range),
       keysOnly: !options.values,
     };
     return printEntries(run, listEntries(client, selection, request));

@@ -9,7 +9,7 @@ import { quoteWord } from '../../terminal/shell-words.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
 import { treePrefix } from '../../trees/tree-prefix.ts';
-import { noteIfRestricted } from '../advice/restricted-reads.ts';
+import { warnIfRestricted } from '../advice/restricted-reads.ts';
 import { consistencyFlags, withReadClient } from '../framework/arguments/consistency-option.ts';
 import { argument, flag, parseWholeNumber } from '../framework/arguments/flags.ts';
 import { emptySelectionError, type Selection } from '../framework/arguments/key-selection.ts';
@@ -72,7 +72,7 @@ async function ls(typed: Run<typeof flags>, path: string | undefined): Promise<v
     const request = {
       ...run.options,
       ...read,
-      ...noteIfRestricted(run, selection.range),
+      ...warnIfRestricted(run, selection.range),
       delimiter: '/',
       keysOnly: !values,
     };

@@ -4,7 +4,7 @@ import type { KvClient } from '../../client/kv-client.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { treePrefix } from '../../trees/tree-prefix.ts';
-import { noteIfRestricted } from '../advice/restricted-reads.ts';
+import { warnIfRestricted } from '../advice/restricted-reads.ts';
 import { consistencyFlags, withReadClient } from '../framework/arguments/consistency-option.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
@@ -61,7 +61,7 @@ async function tree(run: Run<typeof flags>, path: string | undefined = '.'): Pro
     const name = await findFolder(run, client, read, target);
     if (name === undefined) throw await folderNotFound(run, client, read, target);
     const root: TreeNode = { name };
-    const options = { ...read, ...noteIfRestricted(run, underPrefix(name)) };
+    const options = { ...read, ...warnIfRestricted(run, underPrefix(name)) };
     const isTruncated = await expand(client, root, run.options, options);
     await writeStyledLines(run, [plain(name || '~', 'name'), ...renderTree(root, '')]);
     if (isTruncated)

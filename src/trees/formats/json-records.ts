@@ -8,6 +8,13 @@ const limits = { recordCharsMax: 32 * 1024 * 1024 } as const;
 const content = /[^\s,]/g;
 const marks = /["{}[]/g;
 
+/**
+ * The last line of a failed export. Its first fields make `apply` recognize an export even if it is the only line, and
+ * every release rejects a record without a value. The key keeps a `jq` filter from failing before it passes the record on.
+ */
+export const failedExportRecord =
+  '{"key":"","rev":0,"create_rev":0,"error":"this export is incomplete"}';
+
 export interface JsonRecord extends InputLine {
   readonly isInArray: boolean;
 }
@@ -23,6 +30,14 @@ export async function* readJsonRecords(input: Input): AsyncGenerator<JsonRecord,
     for (const piece of pieces) for (const record of splitter.push(piece)) yield record;
   }
   splitter.finish();
+}
+
+/** Throws at `failedExportRecord`, even if a script has reformatted it. Quotes in a value are escaped, so none matches. */
+export function rejectFailedExport({ number, text }: JsonRecord): void {
+  if (!/"error":\s*"this export is incomplete"/.test(text)) return;
+  throw new MokvError('USAGE', `line ${number}: the export failed here, so it is incomplete`, {
+    hint: 'fix the error that the export reported, and run it again; to use only the keys before this line, delete it',
+  });
 }
 
 export function* splitJsonRecords(text: string): Generator<JsonRecord, void, void> {

@@ -9,7 +9,7 @@ import { KeyTally } from '../../shared/keys/key-samples.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { ExportFormat } from './file-format.ts';
-import type { JsonRecord } from './json-records.ts';
+import { type JsonRecord, rejectFailedExport } from './json-records.ts';
 
 const limits = {
   /** Sample size, in keys or characters, for detecting whether a Consul or etcd export is still Base64-encoded. */
@@ -23,10 +23,15 @@ const limits = {
   fieldNamesMax: 10,
 } as const;
 
+/** The `ttl_ms` that every release exports for an expired key. */
+const expiredTtlMs = 1;
+
 /** Reads mokv, Consul and etcd exports, and tracks any data that can't be imported. */
 export class ExportReader {
   /** Leased keys, skipped because imported copies would never expire. */
   readonly leased = new KeyTally();
+  /** Keys that had expired when they were exported. Writing one would delete the live key of that name. */
+  readonly #expired = new KeyTally();
   /** Non-UTF-8 keys, skipped because only the etcd API can write them. */
   readonly #binary = new KeyTally();
   readonly #flagged = new KeyTally();
@@ -69,6 +74,7 @@ export class ExportReader {
       return items.filter((item) => item !== undefined);
     };
     for await (const record of records) {
+      rejectFailedExport(record);
       const entry = atLine(record, () => this.#parseEntry(record));
       if (entry === undefined) continue;
       for (const item of await decodeItems(sample.add(entry, record.text.length))) yield item;
@@ -93,6 +99,7 @@ export class ExportReader {
       this.#isGuess && '--format mokv stores the values as written instead',
       this.#flagged.note('with Consul flags dropped: mokv does not support them'),
       this.leased.note('skipped: leases cannot be imported'),
+      this.#expired.note('skipped: already expired'),
       fields && `ignoring unknown fields: ${fields}`,
       this.isPartial && 'this etcd export is incomplete because it was created with --limit',
     ].flatMap((note) => note || []);
@@ -153,13 +160,19 @@ export class ExportReader {
     else this.#unknownFields.add('flags');
   }
 
+  #findSkipTally({ isLeased, ttlMs }: Entry, keyBytes: Buffer | undefined): KeyTally | undefined {
+    if (isLeased) return this.leased;
+    if (ttlMs === expiredTtlMs) return this.#expired;
+    return keyBytes && !isUtf8(keyBytes) ? this.#binary : undefined;
+  }
+
   #decodeItem(entry: Entry, sample: Sample): ImportedItem | undefined {
     const store = sample.isDecoded && this.#format === undefined ? undefined : entry.store;
     this.#decoded ??= store;
     const keyBytes = store === 'etcd' ? decode('key', entry.key) : undefined;
     const key = keyBytes?.toString() ?? entry.key;
-    if (entry.isLeased) return void this.leased.add(key);
-    if (keyBytes && !isUtf8(keyBytes)) return void this.#binary.add(key);
+    const skipped = this.#findSkipTally(entry, keyBytes);
+    if (skipped) return void skipped.add(key);
     this.#noteFlags(entry, store !== undefined);
     checkKey(key);
     const text = entry.value ?? '';

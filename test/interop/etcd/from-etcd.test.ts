@@ -52,6 +52,8 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     expect(await move()).toMatchObject(
       failureWith(2, 'the 1 key in this cluster requires confirmation'),
     );
+    expect(await move('-y')).toMatchObject(failureWith(2, '[empty-backup]'));
+    await old.run('put busy 0');
     expect(await whileWriting(old, move('-y'))).toMatchObject(failureWith(4, '"busy" has changed'));
     await old.run(`put ${'k'.repeat(5000)} v`);
     expect(await move('-y')).toMatchObject(failureWith(2, 'a key of 5000 bytes'));

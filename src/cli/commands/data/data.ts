@@ -18,9 +18,10 @@ import {
   type GroupDeclaration,
   type LocalRun,
 } from '../../framework/command-context.ts';
-import { BufferedOutput, fieldLines, printResult } from '../../framework/output/output.ts';
+import { fieldLines, printResult } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
-import { formatExportLine } from '../export.ts';
+import { exportSchema, formatExportLine } from '../export.ts';
+import { printExportLines } from '../shared/export-output.ts';
 import { SkippedKeys } from '../shared/keys/skipped-keys.ts';
 import { replaceFileFlag, savedSnapshotSchema, saveParts } from '../snapshot/save-snapshot.ts';
 import {
@@ -65,7 +66,7 @@ export const command: GroupDeclaration = {
       flags: locationFlags(),
       formats: ['json', 'ndjson'],
       connection: 'none',
-      schema: ({ exportedKeySchema }) => exportedKeySchema,
+      schema: exportSchema,
       action: exportData,
     }),
     save: defineCommand({
@@ -88,17 +89,17 @@ async function showData(run: LocalRun<DataOptions>): Promise<void> {
   await printResult(run, { lines: dataLines(data), record: dataRecord(data) });
 }
 
-async function exportData(run: LocalRun<DataOptions>, prefix: string): Promise<void> {
-  const { store } = await loadData(run);
-  const output = new BufferedOutput(run.stdout);
-  const skipped = new SkippedKeys(run);
-  const start = byteStringOfText(prefix);
-  for (const [key, item] of store.view().entries(start)) {
-    if (!key.startsWith(start)) break;
-    await output.add(await formatExportLine(toClientItem(key, item), skipped, unixTimeMs()));
-  }
-  await output.flush();
-  skipped.end();
+function exportData(run: LocalRun<DataOptions>, prefix: string): Promise<void> {
+  return printExportLines(run, async (add) => {
+    const { store } = await loadData(run);
+    const skipped = new SkippedKeys(run);
+    const start = byteStringOfText(prefix);
+    for (const [key, item] of store.view().entries(start)) {
+      if (!key.startsWith(start)) break;
+      await add(await formatExportLine(toClientItem(key, item), skipped, unixTimeMs()));
+    }
+    skipped.end();
+  });
 }
 
 async function saveData(run: LocalRun<typeof saveFlags>, file: string): Promise<void> {

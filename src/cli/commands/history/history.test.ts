@@ -132,7 +132,10 @@ it('exports a past state of the keys', async () => {
   await node.kv.set('app/a', '2');
   await node.kv.set('app/b', '3');
   expect(await records('export app/ --rev 1')).toMatchObject([{ key: 'app/a', value: '1' }]);
-  expect(await node.run('export app/ --at 1h')).toMatchObject({ exit: 3, stdout: '' });
+  expect(await node.run('export app/ --at 1h')).toMatchObject({
+    exit: 3,
+    stdout: expect.stringMatching(/^.*export is incomplete.*\n$/),
+  });
 });
 
 it('formats a diff on a terminal, but not in piped output', async () => {

@@ -7,7 +7,7 @@ import { limits } from '../../../shared/keys/size-limits.ts';
 import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { folderHint } from '../../advice/folder-hint.ts';
-import { noteIfRestricted } from '../../advice/restricted-reads.ts';
+import { warnIfRestricted } from '../../advice/restricted-reads.ts';
 import { parsePeriodStart } from '../../framework/arguments/as-of-options.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../../framework/arguments/flags.ts';
@@ -74,7 +74,7 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
     const options = {
       ...call,
       ...connectionListeners(run),
-      ...noteIfRestricted(run, range),
+      ...warnIfRestricted(run, range),
       previous: run.options.diff,
     };
     for await (const message of readWindow(client, range, window, options)) {

@@ -9,7 +9,7 @@ import { parseHostPort } from '../../../shared/net/host-port.ts';
 import { formatAge } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
-import { noteIfRestricted } from '../../advice/restricted-reads.ts';
+import { warnIfRestricted } from '../../advice/restricted-reads.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { printListing, printNote } from '../../framework/output/output.ts';
@@ -38,7 +38,7 @@ export async function listLocks(run: Run, prefix: string): Promise<void> {
   const items = await withClient(run, async (client, call) => {
     const range = underPrefix(prefix);
     const names = new Set<string>();
-    const scan = { ...call, ...noteIfRestricted(run, range), keysOnly: true };
+    const scan = { ...call, ...warnIfRestricted(run, range), keysOnly: true };
     for await (const entry of client.rangeAll(range, scan)) {
       const name = entry.type === 'item' && parseLockName(entry.key, entry.leaseId);
       if (name) names.add(name);

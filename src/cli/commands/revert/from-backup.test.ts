@@ -8,6 +8,7 @@ import {
   releasedCommits,
   releasedSamples,
 } from '../../../../test/support/processes/released-build.ts';
+import { failedExportRecord } from '../../../trees/formats/json-records.ts';
 
 const node = nodeForFile();
 const dir = mkdtempSync(join(tmpdir(), 'mokv-from-backup-'));
@@ -135,9 +136,9 @@ describe('export --from-backup', () => {
     }
   });
 
-  it('prints nothing if the file is corrupt', async () => {
+  it('prints no key if the file is corrupt', async () => {
     corruptLastKey();
-    expect(await offline(file)).toMatchObject({ exit: 8, stdout: '' });
+    expect(await offline(file)).toMatchObject({ exit: 8, stdout: `${failedExportRecord}\n` });
   });
 
   it('leaves a lock out of YAML, where it would become permanent', async () => {
@@ -145,10 +146,6 @@ describe('export --from-backup', () => {
     await save();
     const { stdout, stderr } = await offline(`${file} c/ -o yaml`);
     expect([stdout.includes('lock'), stderr]).toEqual([false, expect.stringContaining('"c/lock"')]);
-    expect(await offline(`${file} c/lock`)).toMatchObject({
-      stdout: expect.stringContaining('"ttl_ms":3'),
-      stderr: expect.stringContaining('may include locks'),
-    });
   });
 
   it('rejects a pattern as a prefix, as a live export does', async () => {

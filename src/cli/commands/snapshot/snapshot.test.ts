@@ -183,7 +183,7 @@ it("reports whether the backup's users are restored", async () => {
     stderr: expect.stringContaining('has no users or roles'),
   });
   server.snapshot = snapshotParts(
-    {},
+    { a: '1' },
     { subjects: [{ name: 'ann' }, { name: 'bob' }, { name: 'ops', isRole: true }] },
   );
   await mokv(`snapshot save ${file} --force`);

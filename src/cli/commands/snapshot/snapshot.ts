@@ -11,6 +11,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { isStream } from '../../../shared/files/stream-file.ts';
 import { count, formatBytes, listSome } from '../../../shared/text/quantity.ts';
+import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { withClient, withTransferClient } from '../../framework/arguments/connection-options.ts';
@@ -26,6 +27,8 @@ import {
 import { fieldLines, printNote, printResult, printWarning } from '../../framework/output/output.ts';
 import { createProgress } from '../../framework/output/progress.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
+import { checkSafety } from '../../framework/safety.ts';
+import { allowEmptyFlag, checkEmptyRestore } from '../shared/empty-restore.ts';
 import {
   replaceFileFlag,
   savedSnapshotSchema,
@@ -44,6 +47,7 @@ const restoreFlags = [
     '--discard-existing',
     'empty the store first to free space; it stays empty if the restore fails',
   ),
+  allowEmptyFlag,
   flag('--dry-run', 'validate the snapshot on the server without restoring it'),
   ...confirmFlags,
 ];
@@ -191,18 +195,25 @@ async function restoreSnapshot(run: Run<typeof restoreFlags>, file: string): Pro
   await withFile(run, file, async (path, name) => {
     const contents = await verifySnapshotFile(run, path, name);
     if (run.options.withUsers && !hasUsers(contents)) throw noUsersToRestore();
+    if (contents.lastExpiryMs <= unixTimeMs()) {
+      const { keys } = await fetchStatus(run);
+      const why = `the backup has no ${contents.origin.keys > 0 ? 'unexpired ' : ''}keys`;
+      await checkSafety(run, checkEmptyRestore(run, why, keys));
+    }
     if (!run.options.dryRun && !run.options.yes) await confirmRestore(run, contents);
     await restore(run, path, contents);
   });
+}
+
+function fetchStatus(run: Run) {
+  return withTransferClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
 }
 
 async function confirmRestore(
   run: Run<typeof restoreFlags>,
   contents: SnapshotContents,
 ): Promise<void> {
-  const { keys, revision } = await withTransferClient(run, ({ cluster }, call) =>
-    cluster.leaderStatus(call),
-  );
+  const { keys, revision } = await fetchStatus(run);
   const now = `all ${count(keys, 'key')} at revision ${revision}`;
   const users = run.options.withUsers
     ? `, and all users and roles with ${describeUsers(contents)} (${describeReinstated(run.options.withRevoked)})`

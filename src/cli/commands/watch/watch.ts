@@ -9,6 +9,7 @@ import { formatTtl } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { shellWord } from '../../../shared/text/shell-word.ts';
 import { Launcher } from '../../../supervisor/process/launcher.ts';
+import { warnIfRestricted } from '../../advice/restricted-reads.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import {
   flag,
@@ -94,7 +95,7 @@ async function watchKeys(run: Run<typeof flags>, argument: string | undefined): 
     options.exec === undefined ? undefined : await Launcher.open(run.signal, settings);
   await withClient(run, async (client, call) => {
     // Watches have no deadline, so start with a read that times out if the cluster is unreachable.
-    const isUsed = await hasKey(client, range, call);
+    const isUsed = await hasKey(client, range, { ...call, ...warnIfRestricted(run, range) });
     if (
       !isUsed &&
       options.match === undefined &&

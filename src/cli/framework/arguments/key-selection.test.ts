@@ -80,7 +80,8 @@ describe('a pattern in place of a key or a prefix', () => {
   const stderr = expect.stringMatching(/^mokv: .*\nhint: .*to match a pattern: mokv \w+ --match '/);
 
   it('is rejected where an empty result would be misleading', async () => {
-    await expectOfEach(['list *', 'count a*', 'export a*'], { exit: 2, stdout: '', stderr });
+    await expectOfEach(['list *', 'count a*'], { exit: 2, stdout: '', stderr });
+    await expectOfEach(['export a*'], { exit: 2, stderr });
   });
 
   it('is rejected by delete and watch if no key has that literal name', async () => {

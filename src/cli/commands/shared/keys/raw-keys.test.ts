@@ -21,7 +21,7 @@ it.each(['export', 'list --after p/\ufffd', 'apply - --prefix p/ --prune --yes']
   async (line) => {
     expect(await cluster.run(line.split(' '), { stdin: '{"key":"a","value":"1"}' })).toMatchObject({
       exit: 2,
-      stdout: '',
+      stdout: line === 'export' ? expect.stringContaining('export is incomplete') : '',
       stderr: expect.stringMatching(/"p\/.+".* is not UTF-8/),
     });
     expect(cluster.store.revision).toBe(1);
@@ -33,7 +33,7 @@ it('--from-backup skips and reports it, instead of using another name', async ()
   const stdin = await buffer(encodeSnapshotFile(parts, () => undefined));
   expect(await cluster.run('export --from-backup -', { stdin })).toMatchObject({
     exit: 2,
-    stdout: expect.stringMatching(/^\{"key":"p\/a".*\n$/),
+    stdout: expect.stringMatching(/^\{"key":"p\/a".*\n.*export is incomplete.*\n$/),
     stderr: expect.stringContaining('is not UTF-8'),
   });
   const revert = 'revert --prefix p/ --from-backup - -yj';

@@ -26,11 +26,11 @@ describe('with a cluster', () => {
     ['p/ -o env', { 'p/a': '', 'p/b c': '' }, 'cannot convert key "p/b c" to a variable name'],
     ['p/ -o env', { 'p/a': '\0' }, 'cannot write the value of "p/a"'],
     ['p -o yaml', { 'p/a': '' }, 'does not end with /'],
-  ])('export %s prints nothing for %j', async (words, keys, message) => {
+  ])('export %s prints no key for %j', async (words, keys, message) => {
     cluster.setKeys(keys);
     expect(await cluster.run(`export ${words}`)).toEqual({
       exit: 2,
-      stdout: '',
+      stdout: expect.stringMatching(/^.*export is incomplete.*\n$/),
       stderr: expect.stringContaining(message),
     });
   });
