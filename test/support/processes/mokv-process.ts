@@ -4,10 +4,8 @@ import { get } from 'node:http';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { nodeFlags } from '../../../src/cli/commands/shared/nodes/node-flags.ts';
-import { shellWord } from '../../../src/shared/text/shell-word.ts';
 import { freePorts } from '../free-port.ts';
 import { until } from '../poll.ts';
-import { canRun } from '../prerequisites.ts';
 
 /** The mokv.js that this checkout builds. */
 export const currentProgram = fileURLToPath(new URL('../../../dist/mokv.js', import.meta.url));
@@ -31,8 +29,6 @@ export interface CommandOptions {
   readonly program?: string;
   /** A wrapper command, for example to run in a network namespace. */
   readonly prefix?: readonly string[];
-  /** Puts stdin and stderr on a pseudo-terminal, at which nobody types: a question gets EOF. See `hasTerminal`. */
-  readonly isAtTerminal?: boolean;
 }
 
 /** Runs the built binary as a user would, with a clean environment. */
@@ -41,8 +37,7 @@ export async function mokv(
   options: CommandOptions = {},
 ): Promise<CommandResult> {
   const { env = {}, stdin = '', cwd, program = currentProgram, prefix = [] } = options;
-  const line = [...prefix, process.execPath, program, ...args];
-  const [command = '', ...words] = options.isAtTerminal ? atTerminal(line) : line;
+  const [command = '', ...words] = [...prefix, process.execPath, program, ...args];
   const child = spawn(command, words, { env: baseEnv(env), cwd });
   child.stdin.on('error', () => {}); // the command may exit before reading all its input
   child.stdin.end(stdin);
@@ -52,16 +47,6 @@ export async function mokv(
     once(child, 'close') as Promise<[number | null]>,
   ]);
   return { code, stdout, stderr };
-}
-
-export function hasTerminal(what: string): boolean {
-  return canRun('script', what, atTerminal(['test', '-t', '0', '-a', '-t', '2']));
-}
-
-/** Uses util-linux's `script`. Stdout bypasses the terminal, as in `ID=$(mokv get id)`. */
-function atTerminal(line: readonly string[]): string[] {
-  const command = `exec ${line.map(shellWord).join(' ')} >&3`;
-  return ['sh', '-c', 'exec script -qec "$0" /dev/null 3>&1 >&2', command];
 }
 
 /** A long-running `mokv` command. */
