@@ -179,7 +179,7 @@ function toPlannedChanges(step: RevertStep, readAtMs: number): PlannedChange[] {
 
 export function skippedKeyHint({ reason }: SkippedKey, isBackup = false): string {
   if (reason === 'is not UTF-8') return 'only an etcd client can write such a key';
-  const source = isBackup ? 'export KEY --from-backup FILE' : 'history KEY';
+  const source = isBackup ? 'export KEY --from-backup FILE --include-expiring' : 'history KEY';
   return `'mokv ${source}' shows the earlier values, and 'mokv set' restores one`;
 }
 
