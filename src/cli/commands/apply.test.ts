@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { failedExportRecord } from '../../trees/formats/json-records.ts';
 
 const cluster = commandsForEachTest();
 let directory: string;
@@ -118,6 +119,18 @@ it.each(['apply -yq --allow-empty', 'diff'])(
     });
   },
 );
+
+it.each(['apply -y --allow-empty', 'diff'])('%s rejects a failed export', async (line) => {
+  cluster.setKeys({ 'p/z': '1' });
+  for (const start of ['', '{"key":"a","value":"1","rev":1,"create_rev":1}\n']) {
+    const stdin = `${start}${failedExportRecord}\n`;
+    expect(await cluster.run(`${line} - --prefix p/ --prune`, { stdin })).toEqual({
+      exit: 2,
+      stdout: '',
+      stderr: expect.stringContaining('the export failed here'),
+    });
+  }
+});
 
 it.each([
   ['', '- --prune', undefined],

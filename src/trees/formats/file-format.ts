@@ -79,7 +79,8 @@ export function detectFormats(
   const others: FileFormat[] = /\s=/.test(head) ? ['toml'] : [];
   // Names with a dot are typical of Java properties. A quoted value can span lines, which then only look like names.
   const unquoted = text.replaceAll(/='[^']*'|="[^"\\]*(?:\\.[^"\\]*)*"/gs, '=');
-  if (others.length > 0 || /^[ \t]*[\w-]+\.[\w.-]*[ \t]*=/m.test(unquoted)) others.push('properties');
+  if (others.length > 0 || /^[ \t]*[\w-]+\.[\w.-]*[ \t]*=/m.test(unquoted))
+    others.push('properties');
   if (/^[^"'#]*:(\s|$)/.test(first)) others.push('yaml');
   return ['env', ...others];
 }
