@@ -83,7 +83,7 @@ async function runWithoutCommand(context: CommandContext, parsed: ParsedCommand)
 
 const helpHint = advice`run '${sh`mokv --help`}' to list the commands`;
 
-export function unknownCommand(context: CommandContext, name: string | undefined): MokvError {
+function unknownCommand(context: CommandContext, name: string | undefined): MokvError {
   if (name === undefined) return new MokvError('USAGE', 'no command specified', { hint: helpHint });
   const nearest = nearestCommand(context, name.toLowerCase());
   return new MokvError('USAGE', `unknown command${context.scriptLine ? '' : ` "${name}"`}`, {

@@ -3,6 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { allowReadableFiles } from '../../shared/files/private-mode.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { parseDuration } from './arguments/flags.ts';
+import { rejectConsumedFlags } from './arguments/program-arguments.ts';
 import {
   type CommandContext,
   type LocalRun,
@@ -18,7 +19,12 @@ import { warnOrRefuse } from './safety.ts';
 /** Runs the action of a command line, or prints the help that it asks for. */
 export async function runAction(context: CommandContext, parsed: ParsedCommand): Promise<void> {
   const { command, declaration } = parsed;
-  if (parsed.isHelp) return writeRaw(context.stdout, command?.helpInformation() ?? '');
+  if (parsed.isHelp) {
+    // The -h of `mokv lock job df -h` must not turn a job into a help page and exit code 0.
+    const at = declaration?.arguments?.findIndex((one) => one.name() === 'words') ?? -1;
+    if (at >= 0) rejectConsumedFlags(context, parsed.operands.slice(at));
+    return writeRaw(context.stdout, command?.helpInformation() ?? '');
+  }
   if (parsed.error || command === undefined || declaration === undefined) throw parsed.error;
   applyEnvironment(command, context.environment);
   const run = createRun(context, parsed);
@@ -38,7 +44,7 @@ export async function runAction(context: CommandContext, parsed: ParsedCommand):
 }
 
 /** Adds a command line's options to the context. */
-export function createRun(context: CommandContext, parsed: ParsedCommand): LocalRun {
+function createRun(context: CommandContext, parsed: ParsedCommand): LocalRun {
   const { command } = parsed;
   const timeoutSource = command?.getOptionValueSource('timeout');
   const options = { ...command?.opts<OutputOptions & { strict?: true }>(), timeoutSource };

@@ -38,6 +38,13 @@ it('treats a single word after -- as the value only if it cannot be a program', 
   expect(await running).toMatchObject({ exit: 143, stdout: expect.stringContaining('\t-1a\n') });
 });
 
+it("does not take a program's -h for its own", async () => {
+  for (const line of ['lock j df -h', 'run df --help /'])
+    expect(await cluster.run(line)).toMatchObject({ exit: 2, stdout: '' });
+  for (const line of ['lock j -h', 'lock j -h -- df', 'elect e v --help'])
+    expect((await cluster.run(line)).exit).toBe(0);
+});
+
 it('does not report a holder if --wait expires because the cluster is unreachable', async () => {
   const noLeader = new MokvError('NO_LEADER', 'no leader is known');
   cluster.server.behavior = () => (cluster.calls.includes('grantLease') ? noLeader : 'respond');

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { refusal } from '../../../shared/safety-checks.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import type { LocalRun } from '../command-context.ts';
+import type { CommandContext } from '../command-context.ts';
 import { flag } from './flags.ts';
 
 export function keepChildrenFlag() {
@@ -12,7 +12,7 @@ export function keepChildrenFlag() {
  * The `--` before a program is optional, but without it mokv consumes the -v of `grep -v` and the `--` of `rm -- -f`.
  * Nothing was consumed if the program's words are the end of the command line.
  */
-export function rejectConsumedFlags({ argv }: LocalRun, words: readonly string[]): void {
+export function rejectConsumedFlags({ argv }: CommandContext, words: readonly string[]): void {
   const [program] = words;
   if (program === undefined || isDeepStrictEqual(argv.slice(-words.length), words)) return;
   throw refusal({
