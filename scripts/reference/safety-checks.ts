@@ -58,7 +58,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'inherited-fields': ['A list item keeps stored fields, but may be another item', listFlags],
   'list-leftovers': ['`apply` leaves items of a longer list in the store', listFlags],
   'ambiguous-prefix': [
-    '`apply` or `revert` with `--prefix shop` changes a key [outside `shop/`](../using/trees.md#sibling-trees), such as `shop-eu/port` or `shopport`',
+    '`apply`, `import` or `revert` with `--prefix shop` changes a key [outside `shop/`](../using/trees.md#sibling-trees), such as `shop-eu/port` or `shopport`',
     '`--prefix shop/`, or `--include-siblings`',
   ],
   'partial-export': [

@@ -9,6 +9,8 @@ import { count } from '../../shared/text/quantity.ts';
 import { exportFormats, isConfigFileName } from '../../trees/formats/file-format.ts';
 import { readJsonRecords, rejectFailedExport } from '../../trees/formats/json-records.ts';
 import { ExportReader } from '../../trees/formats/read-export.ts';
+import { checkSiblings } from '../../trees/plan/sibling-trees.ts';
+import { endsMidSegment } from '../../trees/tree-prefix.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
 import { withTransferClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
@@ -19,11 +21,13 @@ import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { printResult, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
 import { checkSafety, warnOrRefuse } from '../framework/safety.ts';
+import { siblingHint, siblingsFlag } from './shared/trees/tree-flags.ts';
 
 const flags = [
   flag('--prefix <prefix>', 'prefix to prepend to every key'),
   flag('--format <format>', 'input format (detected by default)').choices(exportFormats),
   flag('--if-absent', 'skip keys that already exist'),
+  siblingsFlag,
   flag('--dry-run', 'validate the file and report what would be written'),
   noteFlag,
 ];
@@ -63,6 +67,8 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   const { prefix = '', ifAbsent, dryRun = false } = run.options;
   const progress = createProgress(run, { label: 'importing', unit: 'keys' });
   const reader = new ExportReader(run.options.format);
+  const mayReachSiblings = endsMidSegment(prefix);
+  const siblings = { ...run.options, siblingHint: siblingHint(run, 'write') };
   let failure: unknown;
   let sent = 0;
   let processed = 0;
@@ -72,7 +78,9 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
     try {
       await rejectIncompleteFile(run, file);
       for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
-        yield { ...item, key: checkKey(`${prefix}${item.key}`) };
+        const prefixed = { ...item, key: checkKey(`${prefix}${item.key}`) };
+        if (mayReachSiblings) warnOrRefuse(run, ...checkSiblings(prefix, [prefixed], siblings));
+        yield prefixed;
         progress.add(1);
         sent += 1;
       }

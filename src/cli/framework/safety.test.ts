@@ -107,6 +107,7 @@ describe('a harmful call', () => {
     ['repl', 'multi; set b 1; delete tmp; exec', 'folder-as-key'],
     ['repl', 'multi; delete a tmp/*; exec', 'literal-wildcard'],
     ['repl --strict', 'multi; set a=1 b=2; exec', 'assignment'],
+    ['import - --prefix tmp', '{"key":"a","value":"1"}', 'ambiguous-prefix'],
     ['batch', 'delete tmp', 'folder-as-key'],
     ['batch', '{"op":"delete","key":"tmp/*"}', 'literal-wildcard'],
     ['txn', 'then: [{op: delete, key: a}, {op: delete, key: tmp/}]', 'folder-as-key'],
@@ -119,6 +120,8 @@ describe('a harmful call', () => {
 
   it.each([
     ['repl', 'multi; set a @/dev/null --allow-empty --ttl 1h; delete tmp --if-exists; exec'],
+    ['import - --prefix tmp', '{"key":"/b","value":"1"}'],
+    ['import - --prefix tmp --include-siblings', '{"key":"a","value":"1"}'],
     ['batch --if-exists', 'delete tmp/'],
     ['batch', 'delete new\nset new/a 1'],
     ['txn --if-exists', 'then: [{op: delete, key: tmp/}]'],
