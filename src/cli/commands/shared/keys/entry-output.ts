@@ -63,7 +63,10 @@ function toRecord(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
     ...keyFields(entry),
     ...(options.values && valueFields(value)),
     // Go mökv servers have no revisions.
-    ...(options.hasRevision && { rev: entry.meta?.modRevision || undefined }),
+    ...(options.hasRevision && {
+      rev: entry.meta?.modRevision || undefined,
+      expires_at_ms: entry.meta?.expiresAtMs,
+    }),
     ...(meta && metaFields(meta)),
     age_ms: entry.ageMs,
   });
