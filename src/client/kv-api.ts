@@ -234,16 +234,17 @@ export interface TouchResult {
   readonly remainingMs?: number | undefined;
 }
 
+export interface NamedKey {
+  readonly key: string;
+  /** Replaces `key`, for an item whose key is not valid UTF-8. */
+  readonly rawKey?: Uint8Array | undefined;
+}
+
 export type Operation<Value = Uint8Array> =
   | { readonly type: 'get'; readonly key: string }
-  | ({ readonly type: 'set'; readonly key: string; readonly value: Value } & Omit<
-      SetOptions<Value>,
-      keyof CallOptions
-    >)
-  | ({ readonly type: 'delete'; readonly key: string } & Omit<
-      DeleteOptions<Value>,
-      keyof CallOptions
-    >)
+  | ({ readonly type: 'set'; readonly value: Value } & NamedKey &
+      Omit<SetOptions<Value>, keyof CallOptions>)
+  | ({ readonly type: 'delete' } & NamedKey & Omit<DeleteOptions<Value>, keyof CallOptions>)
   | { readonly type: 'deleteRange'; readonly range: KeyRange }
   | { readonly type: 'touch'; readonly key: string; readonly ttlMs: number };
 
@@ -260,8 +261,7 @@ export interface Increment extends NoteOptions, Pick<RequestOptions, 'requestId'
  */
 export type AnyOperation<Value = Uint8Array> = Operation<Value> | Increment;
 
-export interface Compare<Value = Uint8Array> {
-  readonly key: string;
+export interface Compare<Value = Uint8Array> extends NamedKey {
   readonly relation: 'equal' | 'notEqual' | 'less' | 'greater';
   readonly target:
     | { readonly type: 'modRevision' | 'createRevision' | 'version'; readonly number: number }

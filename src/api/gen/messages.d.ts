@@ -1644,6 +1644,9 @@ export namespace mokv {
             /** Compare value */
             value?: (Uint8Array|null);
 
+            /** Compare rawKey */
+            rawKey?: (Uint8Array|null);
+
             /** Compare target */
             target?: ("modRevision"|"createRevision"|"version"|"value");
         }
@@ -1674,6 +1677,9 @@ export namespace mokv {
 
             /** Compare value. */
             value?: (Uint8Array|null);
+
+            /** Compare rawKey. */
+            rawKey?: (Uint8Array|null);
 
             /** Compare target. */
             target?: ("modRevision"|"createRevision"|"version"|"value");
@@ -1747,6 +1753,9 @@ export namespace mokv {
             /** Operation increment */
             increment?: (mokv.v1.IIncrementRequest|null);
 
+            /** Operation rawKey */
+            rawKey?: (Uint8Array|null);
+
             /** Operation kind */
             kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"increment");
         }
@@ -1780,6 +1789,9 @@ export namespace mokv {
 
             /** Operation increment. */
             increment?: (mokv.v1.IIncrementRequest|null);
+
+            /** Operation rawKey. */
+            rawKey?: (Uint8Array|null);
 
             /** Operation kind. */
             kind?: ("get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"increment");

@@ -4602,6 +4602,7 @@ export const mokv = $root.mokv = (() => {
              * @property {number|null} [createRevision] Compare createRevision
              * @property {number|null} [version] Compare version
              * @property {Uint8Array|null} [value] Compare value
+             * @property {Uint8Array|null} [rawKey] Compare rawKey
              * @property {"modRevision"|"createRevision"|"version"|"value"} [target] Compare target
              */
 
@@ -4667,6 +4668,14 @@ export const mokv = $root.mokv = (() => {
              */
             Compare.prototype.value = null;
 
+            /**
+             * Compare rawKey.
+             * @member {Uint8Array|null|undefined} rawKey
+             * @memberof mokv.v1.Compare
+             * @instance
+             */
+            Compare.prototype.rawKey = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -4678,6 +4687,12 @@ export const mokv = $root.mokv = (() => {
              */
             $Object.defineProperty(Compare.prototype, "target", {
                 get: $util.oneOfGetter($oneOfFields = ["modRevision", "createRevision", "version", "value"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Compare.prototype, "_rawKey", {
+                get: $util.oneOfGetter($oneOfFields = ["rawKey"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4721,6 +4736,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.version);
                 if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
                     writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.value);
+                if (message.rawKey != null && $Object.hasOwnProperty.call(message, "rawKey"))
+                    writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.rawKey);
                 return writer;
             };
 
@@ -4797,6 +4814,12 @@ export const mokv = $root.mokv = (() => {
                             message.value = reader.bytes();
                             continue;
                         }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            message.rawKey = reader.bytes();
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                 }
@@ -4844,6 +4867,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.ITouchRequest|null} [touch] Operation touch
              * @property {mokv.v1.ITxnRequest|null} [txn] Operation txn
              * @property {mokv.v1.IIncrementRequest|null} [increment] Operation increment
+             * @property {Uint8Array|null} [rawKey] Operation rawKey
              * @property {"get"|"set"|"delete"|"deleteRange"|"touch"|"txn"|"increment"} [kind] Operation kind
              */
 
@@ -4917,6 +4941,14 @@ export const mokv = $root.mokv = (() => {
              */
             Operation.prototype.increment = null;
 
+            /**
+             * Operation rawKey.
+             * @member {Uint8Array|null|undefined} rawKey
+             * @memberof mokv.v1.Operation
+             * @instance
+             */
+            Operation.prototype.rawKey = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -4928,6 +4960,12 @@ export const mokv = $root.mokv = (() => {
              */
             $Object.defineProperty(Operation.prototype, "kind", {
                 get: $util.oneOfGetter($oneOfFields = ["get", "set", "delete", "deleteRange", "touch", "txn", "increment"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Operation.prototype, "_rawKey", {
+                get: $util.oneOfGetter($oneOfFields = ["rawKey"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -4973,6 +5011,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.TxnRequest.encode(message.txn, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
                     $root.mokv.v1.IncrementRequest.encode(message.increment, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
+                if (message.rawKey != null && $Object.hasOwnProperty.call(message, "rawKey"))
+                    writer.uint32(/* id 16, wireType 2 =*/130).bytes(message.rawKey);
                 return writer;
             };
 
@@ -5053,6 +5093,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.increment = $root.mokv.v1.IncrementRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.increment);
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            message.rawKey = reader.bytes();
                             continue;
                         }
                     }

@@ -152,9 +152,13 @@ export function operationMessage(operation: AnyOperation<Bytes>): mokv.v1.IOpera
     case 'get':
       return { get: getRequest(operation.key, {}) };
     case 'set':
-      return { set: setRequest(operation.key, operation.value, operation) };
+      return operation.rawKey
+        ? { set: setRequest('', operation.value, operation), rawKey: operation.rawKey }
+        : { set: setRequest(operation.key, operation.value, operation) };
     case 'delete':
-      return { delete: deleteRequest(operation.key, operation) };
+      return operation.rawKey
+        ? { delete: deleteRequest('', operation), rawKey: operation.rawKey }
+        : { delete: deleteRequest(operation.key, operation) };
     case 'deleteRange':
       return { deleteRange: { range: rangeField(operation.range) } };
     case 'touch':
@@ -180,8 +184,9 @@ export function watchRequest(
   };
 }
 
-function compareMessage({ key, relation, target }: Compare<Bytes>): mokv.v1.ICompare {
+function compareMessage({ key, rawKey, relation, target }: Compare<Bytes>): mokv.v1.ICompare {
   const compare: mokv.v1.ICompare = { key, relation: relations[relation] };
+  if (rawKey) compare.rawKey = rawKey;
   if (target.type === 'value') compare.value = toValueBytes(target.value);
   else compare[target.type] = target.number;
   return compare;

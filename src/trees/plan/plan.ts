@@ -1,4 +1,4 @@
-import type { Compare, Item, Operation, Transaction } from '../../client/kv-api.ts';
+import type { Compare, Item, NamedKey, Operation, Transaction } from '../../client/kv-api.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
@@ -13,10 +13,12 @@ export interface Plan {
 }
 
 /** A change to one key. It applies only if the key still matches `before` or, for a create, is still absent. */
-export type PlannedChange =
-  | ({ readonly action: 'create'; readonly key: string } & PlannedWrite)
-  | ({ readonly action: 'update'; readonly key: string; readonly before: Item } & PlannedWrite)
-  | { readonly action: 'delete'; readonly key: string; readonly before: Item };
+export type PlannedChange = NamedKey &
+  (
+    | ({ readonly action: 'create' } & PlannedWrite)
+    | ({ readonly action: 'update'; readonly before: Item } & PlannedWrite)
+    | { readonly action: 'delete'; readonly before: Item }
+  );
 
 interface PlannedWrite {
   readonly after: Uint8Array;
@@ -64,7 +66,10 @@ export function isAtRevision(key: string, revision: number): Compare {
 /** Builds a transaction that fails if any of its keys changed after planning. */
 export function buildTransaction(part: readonly PlannedChange[]): Transaction {
   return {
-    compares: part.map((change) => isAtRevision(change.key, plannedRevision(change))),
+    compares: part.map((change) => ({
+      ...isAtRevision(change.key, plannedRevision(change)),
+      rawKey: change.rawKey,
+    })),
     success: part.map(toOperation),
     failure: [],
   };
@@ -106,12 +111,12 @@ function bytesOf(change: PlannedChange): number {
 }
 
 function toOperation(change: PlannedChange): Operation {
-  const { action, key } = change;
-  if (action === 'delete') return { type: 'delete', key };
+  const { action, key, rawKey } = change;
+  if (action === 'delete') return { type: 'delete', key, rawKey };
   const { after: value, localExpiresAtMs } = change;
   const ttl =
     localExpiresAtMs === undefined ? {} : { ttlMs: Math.max(localExpiresAtMs - steadyTimeMs(), 1) };
-  return { type: 'set', key, value, ...ttl };
+  return { type: 'set', key, rawKey, value, ...ttl };
 }
 
 function sortByKey(changes: PlannedChange[]): PlannedChange[] {

@@ -64,7 +64,7 @@ export async function prepareRevert(
   const [leftOut] = skipped;
   if (leftOut && scope.key !== undefined)
     throw new MokvError('CONDITION_FAILED', formatSkippedKey(leftOut), {
-      hint: skippedKeyHint(leftOut, backup !== undefined),
+      hint: skippedKeyHint(backup !== undefined),
     });
   if (!options.allowPartial) rejectUnrestorable(skipped);
   if (changedSince.length > 0 && !force) {
@@ -86,16 +86,12 @@ export async function prepareRevert(
 
 /** Of the skipped keys, only those with a lease are never meant to be reverted. */
 function rejectUnrestorable(skipped: readonly SkippedKey[]): void {
-  for (const [reason, why] of [
-    ['is not UTF-8', 'only an etcd client can write a key that is not UTF-8'],
-    ['had a TTL', 'in a backup from 0.6.0 or earlier, a key with a TTL may be a lock'],
-  ]) {
-    const keys = skipped.filter((one) => one.reason === reason).map(({ key }) => key);
-    if (keys.length === 0) continue;
-    throw new MokvError('USAGE', `cannot revert ${formatKeyCount(keys)}: ${why}`, {
-      hint: 'add --allow-partial to revert the other keys and list the skipped ones',
-    });
-  }
+  const keys = skipped.filter(({ reason }) => reason === 'had a TTL').map(({ key }) => key);
+  if (keys.length === 0) return;
+  const why = 'in a backup from 0.6.0 or earlier, a key with a TTL may be a lock';
+  throw new MokvError('USAGE', `cannot revert ${formatKeyCount(keys)}: ${why}`, {
+    hint: 'add --allow-partial to revert the other keys and list the skipped ones',
+  });
 }
 
 async function checkReadable({ client, call }: TreeContext, { range }: Scope): Promise<void> {

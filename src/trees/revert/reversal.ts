@@ -91,7 +91,7 @@ export interface RevertStep {
 }
 
 /** Why a key was skipped. These exact values appear as `reason` in JSON output. */
-type SkipReason = 'is not UTF-8' | 'has a lease' | 'had a lease' | 'had a TTL';
+type SkipReason = 'has a lease' | 'had a lease' | 'had a TTL';
 
 export interface SkippedKey {
   readonly key: string;
@@ -138,7 +138,6 @@ export function skipReason(step: RevertStep): SkipReason | undefined {
   const { now, wanted, wasLeased, mayHideLease } = step;
   if (now?.leaseId) return 'has a lease';
   if (wanted?.leaseId || wasLeased) return 'had a lease';
-  if (now?.rawKey || wanted?.rawKey) return 'is not UTF-8';
   return mayHideLease && unexpired(wanted)?.expiresAtMs ? 'had a TTL' : undefined;
 }
 
@@ -170,15 +169,15 @@ export function haveSameValue(a: Item | undefined, b: Item | undefined): boolean
 
 function toPlannedChanges(step: RevertStep, readAtMs: number): PlannedChange[] {
   const { key, now: before } = step;
+  const rawKey = (before ?? step.wanted)?.rawKey;
   const wanted = unexpired(step.wanted);
-  if (wanted === undefined) return before ? [{ action: 'delete', key, before }] : [];
+  if (wanted === undefined) return before ? [{ action: 'delete', key, rawKey, before }] : [];
   const { value: after, remainingMs } = wanted;
-  const write = { key, after, localExpiresAtMs: remainingMs && readAtMs + remainingMs };
+  const write = { key, rawKey, after, localExpiresAtMs: remainingMs && readAtMs + remainingMs };
   return [before ? { action: 'update', before, ...write } : { action: 'create', ...write }];
 }
 
-export function skippedKeyHint({ reason }: SkippedKey, isBackup = false): string {
-  if (reason === 'is not UTF-8') return 'only an etcd client can write such a key';
+export function skippedKeyHint(isBackup = false): string {
   const source = isBackup ? 'export KEY --from-backup FILE --include-expiring' : 'history KEY';
   return `'mokv ${source}' shows the earlier values, and 'mokv set' restores one`;
 }

@@ -69,7 +69,7 @@ async function printOmissions(
     ...reversal.warnings,
     ...skipped.map((one) => ({
       message: formatSkippedKey(one),
-      hint: one === skipped.at(-1) ? skippedKeyHint(one, isBackup) : undefined,
+      hint: one === skipped.at(-1) ? skippedKeyHint(isBackup) : undefined,
     })),
   ];
   if (expired.length > 0)

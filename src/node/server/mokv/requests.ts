@@ -1,6 +1,10 @@
 import { api, mokv } from '../../../api/gen/messages.js';
 import { MokvError } from '../../../shared/errors.ts';
-import { type ByteString, byteStringOfText } from '../../../shared/keys/byte-string.ts';
+import {
+  type ByteString,
+  byteStringOf,
+  byteStringOfText,
+} from '../../../shared/keys/byte-string.ts';
 import { parseCounter } from '../../../shared/keys/counter.ts';
 import { limits as sharedLimits } from '../../../shared/keys/size-limits.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -77,8 +81,9 @@ export function toDeleteRangeWrite({ range }: mokv.v1.IDeleteRangeRequest): Dele
 
 /** Converts an operation to a write. Returns undefined for gets, transactions and empty operations. */
 function toWrite(operation: mokv.v1.IOperation): Write | undefined {
-  if (operation.set) return toSetWrite(operation.set);
-  if (operation.delete) return toDeleteWrite(operation.delete);
+  const { set, delete: deletion, rawKey } = operation;
+  const write = set ? toSetWrite(set) : deletion && toDeleteWrite(deletion);
+  if (write) return rawKey ? { ...write, key: byteStringOf(rawKey) } : write;
   if (operation.increment) return toIncrementWrite(operation.increment);
   if (operation.touch) return toTouchWrite(operation.touch);
   return operation.deleteRange ? toDeleteRangeWrite(operation.deleteRange) : undefined;
@@ -171,7 +176,8 @@ function toCompare(compare: mokv.v1.ICompare): Compare {
   const relation = compare.relation ?? Relation.EQUAL;
   // A newer client may send enum values unknown to this version.
   if (Relation[relation] === undefined) throw invalid('unknown comparison relation');
-  const compared = { key: toStoreKey(compare.key), relation, ...targetOf(compare) };
+  const key = compare.rawKey ? byteStringOf(compare.rawKey) : toStoreKey(compare.key);
+  const compared = { key, relation, ...targetOf(compare) };
   if (compareHolds(compared, undefined) === undefined) {
     throw invalid('a comparison requires a target');
   }
