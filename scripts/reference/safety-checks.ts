@@ -62,8 +62,8 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`--prefix shop/`, or `--include-siblings`',
   ],
   'partial-export': [
-    '`apply --prune` reads an etcd export that `--limit` truncated',
-    'Remove its `more` field',
+    "`apply --prune` reads an export that lacks keys, as after etcdctl's `--limit` or `--allow-partial`",
+    'Remove its `more` or `partial` fields',
   ],
   'partial-rename': [
     '`revert` discards the keys that `rename` wrote without restoring the originals',

@@ -63,8 +63,6 @@ export interface Risk {
   readonly message: string;
   /** Names the flag or spelling that states the intent. */
   readonly hint: Hint;
-  /** What the call changes, if that is not the selected cluster. */
-  readonly target?: string;
 }
 
 export function isHarmful({ check }: Risk): boolean {

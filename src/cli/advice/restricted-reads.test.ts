@@ -12,6 +12,7 @@ it.each([
   ['count app/', 0],
   ['list app/', 0],
   ['ls app/', 0],
+  ['ttl --prefix app/', 0],
   ['lock --list app/', 0],
   ['watch app/ --initial --count 1', 0],
   ['get --prefix app/', 0],
@@ -24,6 +25,17 @@ it.each([
   const partial = await node.runReading(['app/web/', 'qa/'], line);
   expect(partial).toMatchObject({ exit, stderr: expect.stringContaining(warning) });
   expect((await node.runReading(['app/', 'qa/'], line)).stderr).not.toContain(warning);
+});
+
+it('a partial export can be imported, but not used for pruning', async () => {
+  for (const key of ['app/web/port', 'app/db', 'qa/app/db']) await node.kv.set(key, '1');
+  const { stdout: stdin } = await node.runReading(['app/web/'], 'export app/ --allow-partial');
+  expect(await node.run('apply - --prefix qa/ --prune -y', { stdin })).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('[partial-export]'),
+  });
+  expect(await node.run('import - --prefix qa/', { stdin })).toMatchObject({ exit: 0 });
+  expect((await node.run('list qa/')).stdout).toBe('qa/app/db\nqa/app/web/port\n');
 });
 
 it('exists succeeds silently if a readable key matches', async () => {

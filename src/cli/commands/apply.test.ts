@@ -98,10 +98,18 @@ it('warns about empty input, e.g. from a failed program', async () => {
   expect((await cluster.run('diff -')).stderr).toBe('mokv: no keys found in stdin\n');
 });
 
+it('does not prune with a directory that has only skipped files', async () => {
+  cluster.setKeys({ 'p/a': '1' });
+  await rm(join(directory, 'a'));
+  await symlink('missing', join(directory, 'b'));
+  const { exit, stderr } = await cluster.run(`apply ${directory} --prefix p/ --prune -y`);
+  expect([exit, stderr]).toEqual([2, expect.stringContaining('[empty-input]')]);
+});
+
 it('neither clears nor prunes keys that are null in the file', async () => {
   cluster.setKeys({ 'p/a': '1', 'p/ab': '2', 'p/b/c': '3' });
   expect(
-    await cluster.run('apply - --prefix p/ --prune -y', { stdin: 'a: null\nb: ~' }),
+    await cluster.run('apply - --prefix p/ --prune -y --allow-empty', { stdin: 'a: null\nb: ~' }),
   ).toMatchObject({
     stdout: expect.stringMatching(/^- p\/ab\n0 created, 0 updated, 1 deleted/),
     stderr: expect.stringContaining('2 keys ("p/a", "p/b/c") not pruned'),

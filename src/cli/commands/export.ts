@@ -26,7 +26,6 @@ import {
   patternAsPrefixError,
   prefixArgument,
   rejectPattern,
-  type Selection,
   selectionFlags,
   watchedRange,
 } from '../framework/arguments/key-selection.ts';
@@ -91,7 +90,15 @@ Leased keys (locks, elections) are exported with their lease_id and skipped by i
 
 type Entries = AsyncIterable<RangeEntry | Item> | Iterable<Item>;
 
-type Print = (item: Item, now?: number) => Promise<unknown> | undefined;
+/** What is known about the source before its first key is printed. */
+interface Source {
+  /** The current time, for items read from disk, which have no server-computed TTL. */
+  now?: number;
+  /** Whether selected keys are missing, so that `apply --prune` must not use the export. */
+  partial?: true;
+}
+
+type Print = (item: Item, source: Source) => Promise<unknown> | undefined;
 
 async function exportKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { output, prefix: literalPrefix } = run.options;
@@ -107,8 +114,8 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   }
   await printExportLines(run, async (add) => {
     const skipped = new SkippedKeys(run);
-    await readSelected(run, argument, async (item, now) =>
-      add(await formatExportLine(item, skipped, now)),
+    await readSelected(run, argument, async (item, source) =>
+      add(await formatExportLine(item, skipped, source)),
     );
     skipped.end();
   });
@@ -122,12 +129,13 @@ async function readSelected(
   const selection = parsePrefixSelection(argument, run.options);
   const { fromBackup } = run.options;
   let isEmpty = true;
-  const printAll = async (items: Entries, now?: number): Promise<void> => {
+  const source: Source = {};
+  const printAll = async (items: Entries): Promise<void> => {
     const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
     try {
       for await (const item of items) {
         if (!('key' in item)) continue;
-        await print(item, now);
+        await print(item, source);
         progress.add(1);
         isEmpty = false;
       }
@@ -135,13 +143,12 @@ async function readSelected(
       progress.end();
     }
   };
-  if (fromBackup === undefined) await readCluster(run, selection, argument, printAll);
+  if (fromBackup === undefined) await readCluster(run, argument, source, printAll);
   else {
     const backup = await readBackup(run, fromBackup, createKeyFilter(selection));
     isEmpty = backup.items.length === 0;
     if (isEmpty && argument?.includes('*')) throw patternAsPrefixError(run, 'export', argument);
-    const now = unixTimeMs();
-    await printAll(await selectCurrent(run, backup, now), now);
+    await printAll(await selectCurrent(run, backup, source));
   }
   if (!isEmpty) return;
   // Warn even with JSON output, because an empty export could be mistaken for a valid backup.
@@ -151,15 +158,20 @@ async function readSelected(
 
 async function readCluster(
   run: Run<typeof flags>,
-  selection: Selection,
   argument: string | undefined,
+  source: Source,
   use: (items: Entries) => Promise<void>,
 ): Promise<void> {
+  const selection = parsePrefixSelection(argument, run.options);
   const { keysFrom } = run.options;
   const past = run.options.rev ?? run.options.at;
   const names =
     keysFrom === undefined ? undefined : await readKeyNames(keysFrom, readLines(run, keysFrom));
-  const restriction = requireWholeRange(run, selection.range, 'the export may be incomplete');
+  const whole = requireWholeRange(run, selection.range, 'the export may be incomplete');
+  const onRestricted = (): void => {
+    whole.onRestricted?.();
+    source.partial = true;
+  };
   try {
     await withTransferClient(run, async (client, call) => {
       // For a historical read, narrow the range to the literal prefix of the --match pattern, because versions kept by
@@ -169,7 +181,7 @@ async function readCluster(
       await rejectPattern(run, client, call, { command: 'export', argument });
       await use(
         names === undefined
-          ? client.rangeAll(range, { ...read, ...selection.matching, ...restriction })
+          ? client.rangeAll(range, { ...read, ...selection.matching, onRestricted })
           : readNamedKeys(client, names, call, createKeyFilter(selection)),
       );
     });
@@ -182,12 +194,15 @@ async function readCluster(
 async function selectCurrent(
   run: LocalRun<typeof flags>,
   { items, marksLeases }: Backup,
-  now: number,
+  source: Source,
 ): Promise<readonly Item[]> {
+  const now = unixTimeMs();
+  source.now = now;
   const isKept = ({ expiresAtMs }: Item): boolean =>
     expiresAtMs === undefined || (marksLeases && expiresAtMs > now);
   const skipped = items.filter((item) => !isKept(item)).map(({ key }) => key);
   if (run.options.includeExpiring || skipped.length === 0) return items;
+  if (!marksLeases && items.some(({ expiresAtMs = 0 }) => expiresAtMs > now)) source.partial = true;
   const why = marksLeases
     ? 'already expired'
     : 'a backup from 0.6.0 or older does not tell a TTL from the lease of a lock';
@@ -229,17 +244,18 @@ async function formatTreeDocument(
 
 export function exportSchema({ z, exportedKeySchema }: SchemaParts) {
   const error = z.string().optional().describe('only in the last line of a failed export');
-  return exportedKeySchema.extend({ error });
+  const partial = z.literal(true).optional().describe('some selected keys are not in the export');
+  return exportedKeySchema.extend({ partial, error });
 }
 
 /**
  * Formats one export line. It includes the remaining TTL, because the expiry time may have passed by the time of the
- * import. Pass `now` for items read from disk, which have no server-computed TTL.
+ * import.
  */
 export async function formatExportLine(
   item: Item,
   skipped: SkippedKeys,
-  now?: number,
+  { now, partial }: Source,
 ): Promise<string> {
   const { key, value, expiresAtMs } = item;
   if (item.rawKey) {
@@ -250,5 +266,5 @@ export async function formatExportLine(
   }
   const left = now === undefined ? item.remainingMs : expiresAtMs && expiresAtMs - now;
   const ttl = left === undefined ? {} : { ttl_ms: Math.max(left, 1) };
-  return `${jsonText({ key, ...valueFields(value), ...metaFields(item), ...ttl })}\n`;
+  return `${jsonText({ key, ...valueFields(value), ...metaFields(item), ...ttl, partial })}\n`;
 }

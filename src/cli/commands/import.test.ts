@@ -248,7 +248,7 @@ describe('an etcd export', () => {
   it('may be empty or partial', async () => {
     expect(await imported(JSON.stringify({ header }))).toEqual({ exit: 0, stderr: '', keys: {} });
     expect((await imported(JSON.stringify({ header, kvs, more: true }))).stderr).toContain(
-      'this etcd export is incomplete',
+      'only some of the selected keys',
     );
   });
 

@@ -7,7 +7,7 @@ import { advice, sh } from '../../shared/text/hint.ts';
 import { count, formatTtl } from '../../shared/text/quantity.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import { folderHint } from '../advice/folder-hint.ts';
-import { allowPartialFlag } from '../advice/restricted-reads.ts';
+import { allowPartialFlag, warnIfRestricted } from '../advice/restricted-reads.ts';
 import { confirmFlags, requireConfirmable } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag, type OptionsOf, parseTtl } from '../framework/arguments/flags.ts';
@@ -177,7 +177,12 @@ async function showSelected(run: Run<typeof flags>, selection: Selection): Promi
   await withClient(run, async (client, { signal }) => {
     // Unlike a deadline, a timeout excludes the time spent waiting for the output to be read.
     const call = { timeoutMs: run.options.timeout, signal };
-    const read = { ...call, ...selection.matching, keysOnly: true };
+    const read = {
+      ...call,
+      ...selection.matching,
+      ...warnIfRestricted(run, selection.range),
+      keysOnly: true,
+    };
     for await (const item of client.rangeAll(selection.range, read)) {
       if (item.type === 'group') continue;
       const { key, rawKey, leaseId } = item;

@@ -10,7 +10,7 @@ import type {
 } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { orFailure } from '../../shared/failures.ts';
+import { hasCode, orFailure } from '../../shared/failures.ts';
 import { sortsBefore } from '../../shared/keys/byte-string.ts';
 import { refusal } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -41,14 +41,15 @@ export async function setUnlessErasing(
 ): Promise<SetResult> {
   const { type, key, value, ...options } = operation;
   const { ifEmpty, condition, requestId } = options;
-  if (ifEmpty && condition) {
-    if (await expectsValue(client, key, condition, call)) throw erasedValueError(key);
-    return client.set(key, value, { ...options, ...call, ifEmpty: false });
-  }
-  const written = client.set(key, value, { ...options, ...call });
-  if (!ifEmpty) return written;
-  const transaction = { compares: [], success: [operation], failure: [] };
-  return explainFailedGuard(client, transaction, { ...call, requestId }, written);
+  if (ifEmpty && condition && (await expectsValue(client, key, condition, call)))
+    throw erasedValueError(key);
+  const guards = Boolean(ifEmpty && !condition);
+  return client
+    .set(key, value, { ...options, ...call, ifEmpty: guards })
+    .catch((error: unknown) => {
+      const isErasing = guards && hasCode(error, 'CONDITION_FAILED');
+      throw isErasing ? erasedValueError(key, requestId !== undefined) : error;
+    });
 }
 
 /** A separate read is safe, because the condition fails the write if the key changes in between. */
@@ -65,28 +66,18 @@ async function expectsValue(
 }
 
 /** Runs a transaction. Rejects with USAGE, and writes nothing, if a guarded `set` in it would erase a value. */
-export function txnUnlessErasing(
+export async function txnUnlessErasing(
   client: KvClient,
   transaction: AnyTransaction,
   options: RequestOptions,
 ): Promise<TxnResult> {
-  const written = client.txn(transaction, options);
-  const hasGuards = [...transaction.success, ...transaction.failure].some(isGuarded);
-  return hasGuards ? explainFailedGuard(client, transaction, options, written) : written;
-}
-
-/** Waits for the write, and converts a failed `ifEmpty` condition to an error that names the key. */
-async function explainFailedGuard<Result>(
-  client: KvClient,
-  transaction: AnyTransaction,
-  { requestId, ...call }: RequestOptions,
-  written: Promise<Result>,
-): Promise<Result> {
-  const result = await orFailure(written, ['CONDITION_FAILED']);
+  const result = await orFailure(client.txn(transaction, options), ['CONDITION_FAILED']);
   if (!(result instanceof MokvError)) return result;
+  const hasGuards = [...transaction.success, ...transaction.failure].some(isGuarded);
   // An error with a `reason` comes from a failed increment in the transaction, not from the `ifEmpty` condition.
-  if (result.metadata.reason !== undefined) throw result;
+  if (!hasGuards || result.metadata.reason !== undefined) throw result;
   // Look up which key would lose its value, since the server's error doesn't identify it.
+  const { requestId, ...call } = options;
   throw erasedValueError(await findErasedKey(client, transaction, call), requestId !== undefined);
 }
 

@@ -1,5 +1,4 @@
 import { describeRisk, isHarmful, type Risk, refusal } from '../../shared/safety-checks.ts';
-import { targetLine } from '../../terminal/target-line.ts';
 import { type ConfirmOptions, confirm } from './arguments/confirm.ts';
 import type { CommandContext, LocalRun } from './command-context.ts';
 import { isTyped, reportToHost } from './command-context.ts';
@@ -16,10 +15,10 @@ export async function checkSafety(
   run: CheckedRun,
   ...risks: readonly (Risk | undefined)[]
 ): Promise<void> {
-  const harmful = risks.find((risk) => risk && isHarmful(risk));
-  if (!harmful || !canAsk(run) || isStrict(run.environment)) return warnOrRefuse(run, ...risks);
+  const hasHarm = risks.some((risk) => risk && isHarmful(risk));
+  if (!hasHarm || !canAsk(run) || isStrict(run.environment)) return warnOrRefuse(run, ...risks);
   for (const risk of risks) if (risk) warn(run, risk);
-  await confirm(run, 'Continue?', harmful.target && targetLine(harmful.target));
+  await confirm(run, 'Continue?');
 }
 
 /** Applies the rule in shared/safety-checks.ts: throws if the command must not continue. */

@@ -101,7 +101,7 @@ export class ExportReader {
       this.leased.note('skipped: leases cannot be imported'),
       this.#expired.note('skipped: already expired'),
       fields && `ignoring unknown fields: ${fields}`,
-      this.isPartial && 'this etcd export is incomplete because it was created with --limit',
+      this.isPartial && 'the export has only some of the selected keys',
     ].flatMap((note) => note || []);
   }
 
@@ -130,6 +130,7 @@ export class ExportReader {
         hint: "use 'mokv apply FILE' instead; add --dry-run to preview the changes",
       });
     }
+    this.isPartial ||= fields.partial === true;
     const isLine = !isInArray && !text.includes('\n');
     const format = selectSchema(fields, this.#format);
     for (const name of Object.keys(fields)) {
@@ -228,6 +229,7 @@ const mokvSchema = z
     user: ignoredField,
     time_ms: ignoredField,
     note: ignoredField,
+    partial: ignoredField,
   })
   .transform(({ key, value, value_b64, ttl_ms, lease_id }): Fields => {
     const isLeased = typeof lease_id === 'string';

@@ -103,17 +103,17 @@ async function planDeletions(
 
 /** A program that fails produces an empty file, and a template with an unset variable a name without a value. */
 function checkEmptyInput(
-  { values, lists, skipped, blank }: FileContent,
+  { values, lists, blank }: FileContent,
   changes: readonly PlannedChange[],
 ): Risk[] {
-  const isEmpty = values.size + lists.size + skipped.size === 0;
+  const isEmpty = values.size + lists.size === 0;
   const lost = changes.flatMap((change) => {
     if (change.action === 'create' || isFolderKey(change.before, '')) return [];
     return isEmpty || blank.has(change.key) ? change.key : [];
   });
   if (lost.length === 0) return [];
   const message = isEmpty
-    ? `the input has no keys, so --prune would delete ${formatKeyCount(lost)}`
+    ? `the input has no values, so --prune would delete ${formatKeyCount(lost)}`
     : `this would clear ${formatKeyCount(lost)} with no value in the input`;
   const hint = `if you mean it, add --allow-empty${isEmpty ? '' : ', or write "" in a configuration file'}`;
   return [{ check: 'empty-input', message, hint }];
@@ -122,9 +122,9 @@ function checkEmptyInput(
 /** Throws, because the deletions are wrong even as a preview. */
 function checkPartialExport({ isPartial }: FileContent, deleted: readonly PlannedChange[]): void {
   if (!isPartial || deleted.length === 0) return;
-  const message = `the export is incomplete, so this would delete ${formatKeyCount(deleted.map(({ key }) => key))} that may still exist in etcd`;
+  const message = `the export is incomplete, so this would delete ${formatKeyCount(deleted.map(({ key }) => key))} that may still exist at its source`;
   const hint =
-    'export without --limit; to delete these keys, remove the "more" field from the export';
+    'export all keys, or omit --prune; to delete these keys, remove the "more" or "partial" fields from the export';
   throw refusal({ check: 'partial-export', message, hint });
 }
 

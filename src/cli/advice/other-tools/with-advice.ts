@@ -75,7 +75,7 @@ async function adviceFor(context: CommandContext, message: string): Promise<Mokv
   return suggestionError(mokvCommand(line), reason ?? order ?? message);
 }
 
-/** Only the REPL has a client pool. It cannot run the `repl -c` that wraps a transaction. */
+/** The REPL cannot run the `repl -c` that wraps a transaction. */
 function formatSuggestion({ host }: CommandContext, translation: Translation): Hint {
   return host.name !== 'shell' && translation.operations
     ? formatReplLine(translation)

@@ -96,7 +96,7 @@ function exportData(run: LocalRun<DataOptions>, prefix: string): Promise<void> {
     const start = byteStringOfText(prefix);
     for (const [key, item] of store.view().entries(start)) {
       if (!key.startsWith(start)) break;
-      await add(await formatExportLine(toClientItem(key, item), skipped, unixTimeMs()));
+      await add(await formatExportLine(toClientItem(key, item), skipped, { now: unixTimeMs() }));
     }
     skipped.end();
   });

@@ -74,6 +74,14 @@ describe('revert --from-backup', () => {
     expect(await values()).toEqual(changed);
   });
 
+  it('does not prune with an export that skipped such a key', async () => {
+    const old = join(releasedSamples, '81bf489', 'backup.mokv');
+    const { stdout: stdin } = await node.run(`export --from-backup ${old}`);
+    await node.kv.set('x/expiring', 'live', { ttlMs: 3_600_000 });
+    const { exit, stderr } = await node.run('apply - --prefix x/ --prune -y', { stdin });
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('[partial-export]')]);
+  });
+
   it.each(['--prefix c/n --include-siblings', 'c/new'])(
     'only deletes %s with --allow-empty',
     async (keys) => {
@@ -159,7 +167,7 @@ it.each(releasedCommits)('both commands read the backup of %s', async (commit) =
     text
       .trimEnd()
       .split('\n')
-      .map((line) => JSON.parse(line))
+      .map((line) => ({ ...JSON.parse(line), partial: undefined }))
       .filter((line) => !line.expires_at_ms && !line.lease_id);
   const expected = permanent(readFileSync(sample('one-node.ndjson'), 'latin1'));
   const exported = await offline(sample('backup.mokv'));
