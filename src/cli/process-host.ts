@@ -11,6 +11,7 @@ import { readEnvironment } from './framework/environment.ts';
 import { exitCodeOfSignal } from './framework/exit-codes.ts';
 import { parseCommand } from './framework/parse-command.ts';
 import { errorReport, reportFor } from './framework/report-error.ts';
+import type { Traits } from './framework/traits.ts';
 
 /** Runs the command in `process.argv` and exits with its exit code. */
 export async function start(): Promise<never> {
@@ -94,10 +95,15 @@ function handleOutputErrors(
   { traits }: ParsedCommand,
   interruption: AbortController,
 ): void {
-  // A closed pipe, as in `mokv list | head`, usually means that the reader has read enough. That is not so after
-  // Ctrl-C, which also terminates the reader.
-  const { onClosedPipe = () => exitProcess(signal.aborted ? exitCodeOfSignal(signal.reason) : 0) } =
-    traits;
+  const { onClosedPipe = stopsWhenUnread(traits) ? stop : discardOutput } = traits;
+  // After Ctrl-C, which also terminates the reader, the reader may not have read enough.
+  function stop(): void {
+    exitProcess(signal.aborted ? exitCodeOfSignal(signal.reason) : 0);
+  }
+  function discardOutput(): void {
+    stdout.write = () => true;
+    stdout.emit('drain');
+  }
   // Treat EIO (a closed terminal) as SIGHUP without waiting for the real signal, so that a node running with a REPL
   // shuts down gracefully.
   stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -110,6 +116,11 @@ function handleOutputErrors(
     if (error.code === 'EIO') interruption.abort('SIGHUP');
     stderr.emit('drain');
   });
+}
+
+/** In `mokv list | head`, the reader has read enough. Any other command must finish, so that its exit code is true. */
+function stopsWhenUnread({ isFollowing, isPaged, changesData, hasVerdict }: Traits): boolean {
+  return Boolean(isFollowing || (isPaged && !changesData && !hasVerdict));
 }
 
 /** Reports uncaught errors in mokv's format. Node's default handler would print the surrounding source code. */

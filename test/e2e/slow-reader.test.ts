@@ -1,6 +1,14 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, constants, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  mkdtempSync,
+  openSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -110,6 +118,19 @@ it.each([
   const { exit, reader } = await runIntoFullPipe(word);
   closeSync(reader);
   expect(await exit).toBe(code);
+});
+
+it.each([
+  ['diff', 4, '0\n'],
+  ['apply', 0, '1\n'],
+])('%s finishes if the reader of its plan leaves', async (name, code, keys) => {
+  const { env } = await startServer();
+  const file = join(env.HOME, 'app.yaml');
+  writeFileSync(file, `a: ${'v'.repeat(100)}`);
+  const command = new CommandProcess([name, file], env);
+  command.child.stdout.destroy();
+  expect((await command.end()).code).toBe(code);
+  expect((await mokv(['count'], { env })).stdout).toBe(keys);
 });
 
 it('does not report success if a signal ends the wait', async () => {

@@ -55,7 +55,7 @@ export const command = defineCommand({
       unchanged: z.number(),
     });
   },
-  traits: { isPaged: true },
+  traits: { isPaged: true, hasVerdict: true },
   action: diff,
 });
 

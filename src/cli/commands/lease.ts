@@ -76,6 +76,7 @@ export const command: GroupDeclaration = {
       arguments: [leaseArgument],
       flags: keepAliveFlags,
       schema: grantSchema,
+      traits: { isFollowing: true },
       action: keepAlive,
     }),
     revoke: defineCommand({

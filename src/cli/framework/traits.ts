@@ -10,7 +10,9 @@ export interface Traits {
   readonly isPaged?: boolean;
   /** SIGHUP reloads the configuration. Otherwise it means that the terminal has closed, and interrupts the command. */
   readonly isDaemon?: boolean;
-  /** Replaces the default for a closed stdout pipe, which is to exit with 0. May throw the command's error. */
+  /** The exit code is the result, so the command finishes even if nobody reads its paged output. */
+  readonly hasVerdict?: boolean;
+  /** Replaces the default for a closed stdout pipe (see process-host.ts). May throw the command's error. */
   readonly onClosedPipe?: () => void;
   /** The command only prints what it follows, so it stops when its reader exits, without waiting for more output. */
   readonly isFollowing?: boolean;

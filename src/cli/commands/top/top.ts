@@ -67,6 +67,7 @@ export const command = defineCommand({
     'Without a terminal, prints one line per interval, as with -b. In the dashboard,\npress ? for help.',
   flags,
   schema: dashboardSchema,
+  traits: { isFollowing: true },
   action: runTop,
 });
 
