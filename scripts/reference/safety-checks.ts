@@ -90,7 +90,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
 
   // Programs
   'empty-prefix': [
-    'A prefix of `run` is empty, or becomes unreadable after the start',
+    'One of the prefixes of `run` is empty, or becomes unreadable after the start',
     '`--allow-empty`, or omit the prefix',
   ],
   'readable-files': [

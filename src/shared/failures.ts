@@ -37,8 +37,11 @@ export function wrapError(
 
 /** Creates a USAGE error prefixed with an input location, such as "line 3". The cause's own hint overrides `hint`. */
 export function malformedInputError(where: string, cause: unknown, hint?: string): MokvError {
-  const own = cause instanceof MokvError ? hintOf(cause) : undefined;
-  return new MokvError('USAGE', `${where}: ${messageOf(cause)}`, { hint: own ?? hint, cause });
+  const message = `${where}: ${messageOf(cause)}`;
+  if (!(cause instanceof MokvError)) return new MokvError('USAGE', message, { hint, cause });
+  const { check } = cause.metadata;
+  const metadata = check === undefined ? {} : { check };
+  return new MokvError('USAGE', message, { hint: hintOf(cause) ?? hint, cause, metadata });
 }
 
 /** The error and the MokvErrors that caused it, outermost first. */

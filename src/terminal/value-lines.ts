@@ -43,10 +43,12 @@ export function resolveValueFormat(value: ValuePreview, format: ValueFormat): Sh
 
 /** Returns the syntax error if an edit turns a JSON object or array into invalid JSON. */
 export function findJsonDefect(before: Uint8Array, after: Uint8Array): string | undefined {
-  if (resolveValueFormat({ head: before, sizeBytes: before.length }, 'auto') !== 'json')
-    return undefined;
+  // A decoder drops a byte-order mark.
+  const decoder = new TextDecoder();
+  const head = Buffer.from(decoder.decode(before));
+  if (resolveValueFormat({ head, sizeBytes: head.length }, 'auto') !== 'json') return undefined;
   try {
-    parseJson(Buffer.from(after).toString());
+    parseJson(decoder.decode(after));
     return undefined;
   } catch (error) {
     return messageOf(error);

@@ -5,6 +5,7 @@ import { malformedInputError } from '../../shared/failures.ts';
 import type { InputLine } from '../../shared/files/input.ts';
 import { parseJsonRecord } from '../../shared/formats/json.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
+import { refusal } from '../../shared/safety-checks.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { hasBareJson, splitText } from '../../terminal/shell-words.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
@@ -126,6 +127,7 @@ function parseTextOperation(text: string): KeyOperation {
   const [name, key = '', value, ...rest] = words.map((word) => word.value);
   const isSingleCommand = others.length === 0 && rest.length === 0 && open === undefined;
   if (isSingleCommand && name === 'set' && value !== undefined) {
+    if (/^--(if-|ttl|keep-ttl|lease)/.test(text.slice(words[2]?.start))) throw flagAsValueError();
     return { type: 'set', key: checkKey(key), value: Buffer.from(value) };
   }
   if (isSingleCommand && name === 'incr')
@@ -136,6 +138,11 @@ function parseTextOperation(text: string): KeyOperation {
   throw new MokvError('USAGE', 'invalid operation', {
     hint: 'expected set KEY VALUE, get KEY, delete KEY, incr KEY or a JSON object',
   });
+}
+
+function flagAsValueError(): MokvError {
+  const hint = 'use a JSON line for conditions and TTLs, or quote the value';
+  return refusal({ check: 'flag-as-value', message: 'the value is a flag of set', hint });
 }
 
 function asFailure(error: unknown): OperationResult {

@@ -86,6 +86,11 @@ async function replace(key: string, before: string, after: string, ...flags: str
   return { ...result, value: (await cluster.run(['get', key])).stdout };
 }
 
+it('refuses to break JSON that has a byte-order mark', async () => {
+  expect(await replace('a', '\ufeff{"a":1}', '\ufeff{"a":1')).toMatchObject({ exit: 2 });
+  expect(await replace('a', '\ufeff{"a":1}', '\ufeff{"a":2}')).toMatchObject({ exit: 0 });
+});
+
 describe('an edit of YAML', () => {
   it.each([
     ['app.yaml', 'hosts: [a, b]\npool: 10', 'hosts: [a, b\npool: 10'],

@@ -7,7 +7,7 @@ import { valueFields } from '../../shared/keys/key-json.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../framework/arguments/flags.ts';
-import { keepChildrenFlag } from '../framework/arguments/program-arguments.ts';
+import { keepChildrenFlag, rejectProgramAsName } from '../framework/arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../framework/exit-codes.ts';
 import { isJson, printJson, printNote, write } from '../framework/output/output.ts';
@@ -70,6 +70,7 @@ async function elect(
 ): Promise<void> {
   const { options } = run;
   checkKey(name);
+  if (!options.observe) rejectProgramAsName(run, name);
   const candidate = parseCandidate(run, { value, words });
   if (options.observe ? value !== undefined : options.count !== undefined) {
     const note = options.observe ? 'the value has no effect with' : '--count has no effect without';

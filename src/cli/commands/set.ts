@@ -1,6 +1,7 @@
 import { fstatSync } from 'node:fs';
 import type { Condition, SetResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { bufferOf } from '../../shared/keys/byte-string.ts';
 import { checkKey, checkText } from '../../shared/keys/check-key.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
 import { advice, type Hint, mokvCommand, sh } from '../../shared/text/hint.ts';
@@ -36,7 +37,7 @@ const flags = [
   flag('--if-absent', 'write only if the key does not exist').conflicts(['ifRev', 'ifValue']),
   ifRevFlag,
   flag('--if-value <value>', 'write only if the key has this value').conflicts('ifRev'),
-  flag('--allow-empty', 'let empty stdin or an empty file erase the value'),
+  flag('--allow-empty', 'let stdin or a file that is blank or null erase the value'),
   flag('--prev', 'print the previous value, byte for byte'),
   requestIdFlag,
   noteFlag,
@@ -91,9 +92,9 @@ async function toOperation(run: SetRun, key: string, typed: string | undefined) 
   const hasLiterals = Boolean(run.parsed?.literals?.length);
   const input = { argument: typed, isLiteral: hasLiterals, isBase64: options.base64 ?? false };
   const value = await readValue(run, input);
-  // In `get KEY | FILTER | set KEY`, a failing filter looks like an empty value. So does `echo "$UNSET"`.
-  const isBlank = value.length <= 2 && /^(\r?\n)?$/.test(Buffer.from(value).toString());
-  const ifEmpty = isBlank && !options.allowEmpty && !isInline(input);
+  // In `get KEY | FILTER | set KEY`, a failing filter prints nothing, and jq prints a line of null for a missing field.
+  const ifEmpty =
+    !options.allowEmpty && !isInline(input) && /^(\s*|null\r?\n)$/.test(`${bufferOf(value)}`);
   // Reject empty stdin if the user probably forgot the value: the key looks like `name=value`, stdin is a device such
   // as /dev/null, or this is the REPL, where an earlier command may have consumed stdin.
   if (ifEmpty && typed === undefined && value.length === 0) {

@@ -28,7 +28,7 @@ function erasedValueError(key: string | undefined, isIdUsed = false): MokvError 
   const which = key === undefined ? 'a key' : `the key ${quoted(key)}`;
   return refusal({
     check: 'empty-input',
-    message: `an empty or missing input would erase the value of ${which}`,
+    message: `an empty or null input would erase the value of ${which}`,
     hint: `to erase it, add --allow-empty to set, or use the value "" in batch and txn${isIdUsed ? ', with a new request ID' : ''}`,
   });
 }

@@ -76,11 +76,14 @@ describe('a harmful call', () => {
     expect(await node.run(meant)).toMatchObject({ exit: 0 });
   });
 
-  it.each(['', '\n', '\r\n'])('cannot erase a value with the input %j', async (stdin) => {
-    expect(await node.run('set a', { stdin })).toMatchObject({ exit: 2 });
-    expect(await stored()).toBe(before);
-    expect(await node.run('set new', { stdin })).toMatchObject({ exit: 0, stderr: '' });
-  });
+  it.each(['', '\n', '\ufeff \r\n', 'null\n'])(
+    'cannot erase a value with the input %j',
+    async (stdin) => {
+      expect(await node.run('set a', { stdin })).toMatchObject({ exit: 2 });
+      expect(await stored()).toBe(before);
+      expect(await node.run('set new', { stdin })).toMatchObject({ exit: 0, stderr: '' });
+    },
+  );
 
   it.each([
     [['delete', '--match', '*', '-y'], 'delete --all -y'],
@@ -108,6 +111,12 @@ describe('a harmful call', () => {
     ['repl', 'multi; delete a tmp/*; exec', 'literal-wildcard'],
     ['repl --strict', 'multi; set a=1 b=2; exec', 'assignment'],
     ['import - --prefix tmp', '{"key":"a","value":"1"}', 'ambiguous-prefix'],
+    [
+      'apply - --prefix tmp/ --prune -y',
+      '{"key":"tmp/a","value":"1","rev":1,"create_rev":1}',
+      'ambiguous-prefix',
+    ],
+    ['batch', 'set a --if-absent', 'flag-as-value'],
     ['batch', 'delete tmp', 'folder-as-key'],
     ['batch', '{"op":"delete","key":"tmp/*"}', 'literal-wildcard'],
     ['txn', 'then: [{op: delete, key: a}, {op: delete, key: tmp/}]', 'folder-as-key'],
@@ -122,6 +131,7 @@ describe('a harmful call', () => {
     ['repl', 'multi; set a @/dev/null --allow-empty --ttl 1h; delete tmp --if-exists; exec'],
     ['import - --prefix tmp', '{"key":"/b","value":"1"}'],
     ['import - --prefix tmp --include-siblings', '{"key":"a","value":"1"}'],
+    ['batch', "set a '--if-absent'\nset b --verbose"],
     ['batch --if-exists', 'delete tmp/'],
     ['batch', 'delete new\nset new/a 1'],
     ['txn --if-exists', 'then: [{op: delete, key: tmp/}]'],

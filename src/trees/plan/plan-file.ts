@@ -51,6 +51,7 @@ export async function planFile(
   const deletes = prune || replaceLists;
   const deleted = deletes ? await planDeletions(reporter, file, stored) : [];
   checkPartialExport(file, deleted);
+  checkNesting(file, deleted);
   const changes = [...written, ...deleted];
   return {
     changes,
@@ -126,6 +127,16 @@ function checkPartialExport({ isPartial }: FileContent, deleted: readonly Planne
   const hint =
     'export all keys, or omit --prune; to delete these keys, remove the "more" or "partial" fields from the export';
   throw refusal({ check: 'partial-export', message, hint });
+}
+
+/** An export has full names, so applying it with its own prefix would move `app/a` to `app/app/a`. */
+function checkNesting({ prefix, expiries }: FileContent, deleted: readonly PlannedChange[]): void {
+  const moved = deleted.map(({ key }) => key).filter((key) => expiries.has(prefix + key));
+  if (moved.length === 0) return;
+  const message = `the export's keys already start with ${quoted(prefix)}, so this would move ${formatKeyCount(moved)} under ${quoted(prefix + prefix)}`;
+  const hint =
+    'to prune in place, apply the output of export -o yaml; to add the prefix again, omit --prune';
+  throw refusal({ check: 'ambiguous-prefix', message, hint });
 }
 
 /**

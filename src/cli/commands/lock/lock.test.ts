@@ -38,8 +38,8 @@ it('treats a single word after -- as the value only if it cannot be a program', 
   expect(await running).toMatchObject({ exit: 143, stdout: expect.stringContaining('\t-1a\n') });
 });
 
-it("does not take a program's -h for its own", async () => {
-  for (const line of ['lock j df -h', 'run df --help /'])
+it("takes neither a program's -h nor its name for its own", async () => {
+  for (const line of ['lock j df -h', 'run df --help /', 'lock -- sh job', 'elect -- sh job'])
     expect(await cluster.run(line)).toMatchObject({ exit: 2, stdout: '' });
   for (const line of ['lock j -h', 'lock j -h -- df', 'elect e v --help'])
     expect((await cluster.run(line)).exit).toBe(0);

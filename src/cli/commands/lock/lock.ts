@@ -14,6 +14,7 @@ import { argument, flag, parseDurationOrZero } from '../../framework/arguments/f
 import {
   keepChildrenFlag,
   rejectConsumedFlags,
+  rejectProgramAsName,
 } from '../../framework/arguments/program-arguments.ts';
 import { hasFlag } from '../../framework/arguments/split-words.ts';
 import { defineCommand, type Run, withOptions } from '../../framework/command-context.ts';
@@ -85,6 +86,7 @@ async function lock(
   if (words.length === 0) throw reject('no program specified');
   if (run.host.name !== 'shell')
     throw reject('running a program under a lock is not available in the REPL');
+  rejectProgramAsName(run, name);
   rejectConsumedFlags(run, words);
   if (run.parsed && hasFlag(run.parsed, '--output', '--write-out', '--json', '--color'))
     throw reject('-o, -j and --color require --list');

@@ -21,3 +21,13 @@ export function rejectConsumedFlags({ argv }: CommandContext, words: readonly st
     hint: "put mokv's flags first, then -- and the program",
   });
 }
+
+/** In `mokv lock $UNSET -- bash job.sh`, the program would become the name. Only a name that starts with - needs `--`. */
+export function rejectProgramAsName({ parsed }: CommandContext, name: string): void {
+  if (name.startsWith('-') || parsed?.literals?.length !== parsed?.operands.length) return;
+  throw refusal({
+    check: 'program-argument',
+    message: `no name precedes --, so ${quoted(name)} could be the name or the program`,
+    hint: 'put the name before --',
+  });
+}

@@ -105,7 +105,7 @@ async function riskIfMissing(
     operation.type === 'delete'
       ? [operation.key, 'no key is named']
       : [operation.range.prefix, 'no key starts with'];
-  const intent = 'to ignore a missing key, add --if-exists';
+  const intent = `to ignore a missing key, run ${run.parsed?.entry?.name} with --if-exists`;
   if (name.includes('*')) {
     const message = `${missing} ${quoted(name)}, and * is not a wildcard here`;
     const hint = advice`${patternHint(run, 'delete', name) ?? 'use --match'}; ${intent}`;
