@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 
-const node = nodeForEachTest();
+const node = nodeForEachTest({ sharesClient: true });
 const terminal = (typed: string) => ({ typed, isStderrTty: true });
 const keys = async () => (await node.run('list')).stdout;
 

@@ -120,7 +120,9 @@ describe.each(['lock a', 'run --prefix c/'])('a flag after the program of %s', (
   it.each(['--grace 1s test -1 = -1', '-- test -v != --', '-- test -- = --'])(
     'is passed to it: %s',
     async (program) => {
-      expect(await cluster.run(`${command} ${program}`)).toMatchObject({ exit: 0, stderr: '' });
+      writeFileSync(at('test'), '#!/bin/sh\ntest "$@"', { mode: 0o700 });
+      const line = `${command} ${program.replace('test', at('test'))}`;
+      expect(await cluster.run(line)).toMatchObject({ exit: 0, stderr: '' });
     },
   );
 });

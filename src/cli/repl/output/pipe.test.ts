@@ -17,8 +17,8 @@ it.each([
   ],
 ])('a program after | gets only the settings in use of %j', async (environment, expected) => {
   const context = commandContext([], { environment });
-  const script =
-    "env | sed -n 's/^MOKV_//p' | grep -E '^(CA|CERT=|END|KEY|INS|TOK)' | sort | xargs";
+  const names = ['CACERT', 'CERT', 'ENDPOINTS', 'INSECURE', 'KEY', 'TOKEN', 'TOKEN_FILE'];
+  const script = `echo ${names.map((name) => `\${MOKV_${name}+${name}=$MOKV_${name}}`).join(' ')}`;
   expect(await runPipe(context, script, async () => 0, context)).toBe(0);
   expect(context.stdout.text).toBe(`${expected}\n`);
 });
