@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { logging, runForEachTest } from '../../../../test/support/cli/run-command.ts';
 import { MokvError } from '../../../shared/errors.ts';
