@@ -77,6 +77,8 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   shutdown.add(() => clients.close());
   const failures: unknown[] = [];
   let isStarting = isAlone;
+  // A snapshot may still be written after the stop, and fails if its directory is then removed.
+  let hasStopped = false;
   const node = await startNode({
     config,
     logger,
@@ -86,10 +88,10 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
     hasNewIdentity: isNew || created.length > 0,
     onFailure: (error) => {
       failures.push(error);
-      if (!isStarting) onFailure(error);
+      if (!isStarting && !hasStopped) onFailure(error);
     },
   });
-  shutdown.add(() => node.stop());
+  shutdown.add(() => node.stop().finally(() => (hasStopped = true)));
   if (isAlone) {
     const isDecided = () => failures.length > 0 || node.isReady() || undefined;
     const isInTime = await poll(scaleTimeout(limits.readyMs, config), isDecided, limits.pollMs);
