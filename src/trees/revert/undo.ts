@@ -4,7 +4,6 @@ import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure, wrapError } from '../../shared/failures.ts';
 import { baseRevisionOf } from '../../shared/keys/changeset.ts';
-import { limits as sizes } from '../../shared/keys/size-limits.ts';
 import { count } from '../../shared/text/quantity.ts';
 import type { TreeContext } from '../context.ts';
 import { isPermanent, readItems } from '../read-items.ts';
@@ -29,14 +28,6 @@ import {
   rawNameOf,
   readRangeItems,
 } from './revision-log.ts';
-
-const limits = {
-  /**
-   * Maximum time between two transactions for them to be attributed to the same command. Equals the default --timeout
-   * for bulk commands.
-   */
-  partGapMs: 30_000,
-} as const;
 
 /**
  * One of the revisions written by the command being undone. It is the starting point for finding the command's other
@@ -137,14 +128,11 @@ async function findAnchor(
 async function findLastCommand(context: RevertContext, scope: Scope): Promise<Anchor> {
   let anchor: Revision | undefined;
   let expiring: Revision | undefined;
-  let seriesStart = 0;
   let skipped = 0;
   for await (const next of new RevisionLog(context, scope.range)) {
     skipped += 1;
-    if (next.changes.some(touchesPermanentKey)) {
-      if (!isLikelyContinuation(anchor, next)) seriesStart = next.revision;
-      [anchor, expiring, skipped] = [next, undefined, 0];
-    } else if (next.changes.some(hasLastingEffect)) [expiring, skipped] = [next, 0];
+    if (next.changes.some(touchesPermanentKey)) [anchor, expiring, skipped] = [next, undefined, 0];
+    else if (next.changes.some(hasLastingEffect)) [expiring, skipped] = [next, 0];
   }
   if (anchor && expiring && actionIdOf(anchor) !== actionIdOf(expiring))
     throw ambiguousChangeError(context, scope, expiring, anchor);
@@ -154,22 +142,7 @@ async function findLastCommand(context: RevertContext, scope: Scope): Promise<An
       message: `skipping ${count(skipped, 'later revision')} that changed only leased or expired keys, or renewed a TTL`,
     });
   }
-  if (anchor) warnings.push(...seriesWarning(context, scope, seriesStart, anchor.revision));
   return { anchor: anchor ?? expiring, warnings };
-}
-
-function seriesWarning(
-  context: RevertContext,
-  scope: Scope,
-  first: number,
-  last: number,
-): Warning[] {
-  if (first === last) return [];
-  const message = `revision ${last} may be the last of several written by one command, starting at revision ${first} or earlier`;
-  const command = context.suggest('revert', scope, { to: first - 1 });
-  return [
-    { message, hint: first > 1 ? `to also undo the earlier revisions: ${command}` : undefined },
-  ];
 }
 
 function ambiguousChangeError(
@@ -191,18 +164,6 @@ function touchesPermanentKey({ item, previous }: KeyChange): boolean {
 
 function hasLastingEffect({ item, previous }: KeyChange): boolean {
   return !haveSameValue(item, previous) && (isRestorable(item) || isRestorable(previous));
-}
-
-/**
- * Guesses whether two revisions without a changeset ID were written by the same command. Changes by etcd clients or
- * before cluster version 10 have no ID, but a large one is a series of maximum-size transactions or a single batch.
- */
-function isLikelyContinuation(first: Revision | undefined, { author: later }: Revision): boolean {
-  const { author: earlier, changes = [] } = first ?? {};
-  if (!earlier || !later || earlier.changeset || later.changeset) return false;
-  if (earlier.user !== later.user || earlier.note !== later.note) return false;
-  const isFull = changes.length === sizes.shortTxnListMax || changes.length === sizes.txnListMax;
-  return Math.abs(later.timeMs - earlier.timeMs) <= (isFull ? limits.partGapMs : 0);
 }
 
 async function findRevisions(

@@ -236,7 +236,6 @@ it.each([
   for (const value of ['old', 'good', '', '', '']) await write(value);
   const { exit, stderr } = await node.run(`revert -yq ${words}`);
   expect([exit, (await values())['c/a']]).toEqual([0, '']);
-  // Writes within one millisecond may be one batch, which gets a hint of its own.
   await followHint(stderr, 'to restore it');
   expect(Object.values(await values())).toEqual(keys.map(() => 'good'));
 });
