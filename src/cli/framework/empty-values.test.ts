@@ -95,6 +95,14 @@ it('checks only markers that would erase a value', async () => {
   expect(await stored()).toBe('m\t\nx\t1\n');
 });
 
+it('names the markers of a transaction if one of them would erase a value', async () => {
+  await node.kv.set('m', 'full');
+  expect(await node.run('txn', { stdin: `then: [{op: set, key: n}, ${marker}]` })).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining('one of the keys "n", "m"'),
+  });
+});
+
 it('rejects a value that YAML syntax swallows', async () => {
   for (const value of ['#fff', '&secret', '!secret', '~', 'null'])
     expect(

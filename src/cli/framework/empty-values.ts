@@ -1,4 +1,3 @@
-import { singleKeyRange } from '../../client/keys/key-range.ts';
 import type {
   AnyOperation,
   AnyTransaction,
@@ -11,9 +10,8 @@ import type {
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure } from '../../shared/failures.ts';
-import { sortsBefore } from '../../shared/keys/byte-string.ts';
+import { formatKeySamples } from '../../shared/keys/key-samples.ts';
 import { refusal } from '../../shared/safety-checks.ts';
-import { quoted } from '../../shared/text/quoted.ts';
 
 // A `set` whose value is missing or empty by accident has `ifEmpty`, so it fails instead of erasing a value.
 
@@ -24,8 +22,8 @@ export function isGuarded(operation: AnyOperation): operation is SetOperation {
 }
 
 /** `isIdUsed` means that the cluster has recorded this failure under the request ID. */
-function erasedValueError(key: string | undefined, isIdUsed = false): MokvError {
-  const which = key === undefined ? 'a key' : `the key ${quoted(key)}`;
+function erasedValueError(keys: readonly string[], isIdUsed = false): MokvError {
+  const which = `${keys.length === 1 ? 'the key' : 'one of the keys'} ${formatKeySamples(keys)}`;
   return refusal({
     check: 'empty-input',
     message: `an empty or null input would erase the value of ${which}`,
@@ -42,13 +40,13 @@ export async function setUnlessErasing(
   const { type, key, value, ...options } = operation;
   const { ifEmpty, condition, requestId } = options;
   if (ifEmpty && condition && (await expectsValue(client, key, condition, call)))
-    throw erasedValueError(key);
+    throw erasedValueError([key]);
   const guards = Boolean(ifEmpty && !condition);
   return client
     .set(key, value, { ...options, ...call, ifEmpty: guards })
     .catch((error: unknown) => {
       const isErasing = guards && hasCode(error, 'CONDITION_FAILED');
-      throw isErasing ? erasedValueError(key, requestId !== undefined) : error;
+      throw isErasing ? erasedValueError([key], requestId !== undefined) : error;
     });
 }
 
@@ -73,48 +71,10 @@ export async function txnUnlessErasing(
 ): Promise<TxnResult> {
   const result = await orFailure(client.txn(transaction, options), ['CONDITION_FAILED']);
   if (!(result instanceof MokvError)) return result;
-  const hasGuards = [...transaction.success, ...transaction.failure].some(isGuarded);
+  const guarded = [...transaction.success, ...transaction.failure].filter(isGuarded);
   // An error with a `reason` comes from a failed increment in the transaction, not from the `ifEmpty` condition.
-  if (!hasGuards || result.metadata.reason !== undefined) throw result;
-  // Look up which key would lose its value, since the server's error doesn't identify it.
-  const { requestId, ...call } = options;
-  throw erasedValueError(await findErasedKey(client, transaction, call), requestId !== undefined);
-}
-
-/** Returns the first key whose value a guarded `set` would erase if the transaction ran now. */
-async function findErasedKey(
-  client: KvClient,
-  { compares, success, failure }: AnyTransaction,
-  call: CallOptions,
-): Promise<string | undefined> {
-  const holds = compares.length === 0 || (await client.txn({ compares }, call)).succeeded;
-  for (const key of guardedKeys(holds ? success : failure)) {
-    if (await mayHaveValue(client, key, call)) return key;
-  }
-  return undefined;
-}
-
-/**
- * Whether the key may have a non-empty value. Without read permission, uses a dry-run delete and returns whether the
- * key exists.
- */
-async function mayHaveValue(client: KvClient, key: string, call: CallOptions): Promise<boolean> {
-  const item = await orFailure(client.find(key, call), ['PERMISSION_DENIED']);
-  if (!(item instanceof MokvError)) return Boolean(item?.value.length);
-  return (await client.deleteRange(singleKeyRange(key), { ...call, dryRun: true })).deleted > 0;
-}
-
-/** Returns the keys of the guarded operations, except those that the branch deletes first. */
-function guardedKeys(branch: readonly AnyOperation[]): string[] {
-  return branch.flatMap((one, index) =>
-    isGuarded(one) && !branch.slice(0, index).some((earlier) => deletes(earlier, one.key))
-      ? one.key
-      : [],
-  );
-}
-
-function deletes(operation: AnyOperation, key: string): boolean {
-  if (operation.type !== 'deleteRange') return operation.type === 'delete' && operation.key === key;
-  const { prefix = '', start = '', end } = operation.range;
-  return key.startsWith(prefix) && !sortsBefore(key, start) && (!end || sortsBefore(key, end));
+  if (guarded.length === 0 || result.metadata.reason !== undefined) throw result;
+  // The server's error doesn't identify the key.
+  const keys = new Set(guarded.map(({ key }) => key));
+  throw erasedValueError([...keys], options.requestId !== undefined);
 }

@@ -105,24 +105,17 @@ export function parseOperation(document: unknown): KeyOperation {
   const conditions = conditionFields(fields);
   if (fields.op === 'incr') return { ...toIncrement(fields), requestId: fields.request_id };
   if (fields.op === 'delete') return { type: 'delete', key: fields.key, ...conditions };
-  return { ...toSet(fields, false), ...conditions };
+  return { ...toSet(fields), ...conditions };
 }
 
 /** Parses a transaction: the lists `compares`, `then` and `else`. */
 export function parseTransaction(document: unknown): AnyTransaction {
   const fields = parseWithSchema(transaction, document);
-  const compares = fields.compares.map(toCompare);
-  const isAbsent = (name: string) =>
-    compares.some((one) => one.key === name && requiresAbsence(one));
   return {
-    compares,
-    success: fields.then.map((one) => toOperation(one, isAbsent)),
-    failure: fields.else.map((one) => toOperation(one, () => false)),
+    compares: fields.compares.map(toCompare),
+    success: fields.then.map(toOperation),
+    failure: fields.else.map(toOperation),
   };
-}
-
-function requiresAbsence({ relation, target }: Compare): boolean {
-  return relation === 'equal' && 'number' in target && target.number === 0;
 }
 
 function parseWithSchema<Schema extends z.ZodType>(
@@ -150,13 +143,10 @@ function parseField<Read>(
   }
 }
 
-function toOperation(
-  fields: z.output<typeof txnOperationSchema>,
-  isAbsent: (key: string) => boolean,
-): AnyOperation {
+function toOperation(fields: z.output<typeof txnOperationSchema>): AnyOperation {
   switch (fields.op) {
     case 'set':
-      return toSet(fields, isAbsent(fields.key));
+      return toSet(fields);
     case 'delete':
       return { type: 'delete', key: fields.key };
     case 'delete_range': {
@@ -187,16 +177,13 @@ function toIncrement(fields: z.output<typeof incr>): Increment {
   return { type: 'increment', key: fields.key, by: parseIncrement(fields.by?.toString()) };
 }
 
-function toSet(
-  fields: z.output<typeof set>,
-  erasesNothing: boolean,
-): Extract<AnyOperation, { readonly type: 'set' }> {
+function toSet(fields: z.output<typeof set>): Extract<AnyOperation, { readonly type: 'set' }> {
   const value = decodeValue(fields);
   return {
     type: 'set',
     key: fields.key,
     value: value ?? new Uint8Array(0),
-    ...(value === undefined && !erasesNothing && { ifEmpty: true }),
+    ...(value === undefined && { ifEmpty: true }),
     ttlMs: fields.ttl,
     keepTtl: fields.keep_ttl,
   };
