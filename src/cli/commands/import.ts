@@ -21,7 +21,7 @@ import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { printResult, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
 import { checkSafety, warnOrRefuse } from '../framework/safety.ts';
-import { siblingHint, siblingsFlag } from './shared/trees/tree-flags.ts';
+import { siblingsFlag } from './shared/trees/tree-flags.ts';
 
 const flags = [
   flag('--prefix <prefix>', 'prefix to prepend to every key'),
@@ -68,7 +68,6 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   const progress = createProgress(run, { label: 'importing', unit: 'keys' });
   const reader = new ExportReader(run.options.format);
   const mayReachSiblings = endsMidSegment(prefix);
-  const siblings = { ...run.options, siblingHint: siblingHint(run, 'write') };
   let failure: unknown;
   let sent = 0;
   let processed = 0;
@@ -79,7 +78,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
       await rejectIncompleteFile(run, file);
       for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
         const prefixed = { ...item, key: checkKey(`${prefix}${item.key}`) };
-        if (mayReachSiblings) warnOrRefuse(run, ...checkSiblings(prefix, [prefixed], siblings));
+        if (mayReachSiblings) warnOrRefuse(run, ...checkSiblings(prefix, [prefixed], run.options));
         yield prefixed;
         progress.add(1);
         sent += 1;

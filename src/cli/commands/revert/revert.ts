@@ -21,7 +21,7 @@ import { defineCommand, type Run, withOptions } from '../../framework/command-co
 import { readBackup } from '../shared/read-backup.ts';
 import { applyFlags, applyPlan } from '../shared/trees/apply-plan.ts';
 import { withTreeContext } from '../shared/trees/tree-context.ts';
-import { siblingHint, siblingsFlag } from '../shared/trees/tree-flags.ts';
+import { siblingsFlag } from '../shared/trees/tree-flags.ts';
 import { printExplanation, revertSchema, suggestCommand, toJsonDetails } from './revert-output.ts';
 
 const flags = [
@@ -78,7 +78,7 @@ async function revert(run: Run<typeof flags>, argument: string | undefined): Pro
     options.fromBackup === undefined
       ? undefined
       : await readBackup(run, options.fromBackup, (key) => isInScope(scope, key));
-  const request = { ...options, backup, siblingHint: siblingHint(run, 'revert') };
+  const request = { ...options, backup };
   const prepared = await withTreeContext(run, (context) =>
     prepareRevert({ ...context, suggest }, scope, request).catch(async (error: unknown) => {
       if (scope.key === undefined || !hasCode(error, 'NOT_FOUND')) throw error;

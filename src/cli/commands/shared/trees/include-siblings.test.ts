@@ -11,7 +11,7 @@ it.each([
   for (const key of ['shop/pool', 'shop-eu/pool']) await node.kv.set(key, '1');
   const run = (line: string) => node.run(`${line} - --prefix shop${flag}`, { stdin });
   const stderr = expect.stringMatching(
-    /1 key .* outside "shop\/" \[ambiguous-prefix\]\n.*--prefix shop\/;.*--include-siblings/,
+    /1 key .* outside "shop\/" \[ambiguous-prefix\]\n.*its separator;.*--include-siblings/,
   );
   expect(await run('apply -yq')).toMatchObject({ exit: 2, stderr });
   expect(await run('diff')).toMatchObject({ exit: 4, stderr });

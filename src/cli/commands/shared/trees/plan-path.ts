@@ -11,7 +11,7 @@ import type { Run } from '../../../framework/command-context.ts';
 import { printWarning, writeLines } from '../../../framework/output/output.ts';
 import { checkSafety } from '../../../framework/safety.ts';
 import { withTreeContext } from './tree-context.ts';
-import { listFlags, siblingHint, siblingsFlag } from './tree-flags.ts';
+import { listFlags, siblingsFlag } from './tree-flags.ts';
 
 /** Help text on input formats, shared by `apply` and `diff`. */
 export const planHelp = `Directory: each file becomes a key named after its path. Hidden files are skipped.
@@ -65,8 +65,7 @@ export async function planPath(run: Run<PlanOptions>, path: string): Promise<Fil
   for (const note of file.warnings()) await printWarning(run, note);
   // With two readings of the file, even a diff could be wrong.
   await checkSafety(run, ...file.risks);
-  const options = { ...run.options, siblingHint: siblingHint(run, 'change') };
-  return withTreeContext(run, (context) => planFile(context, file, options));
+  return withTreeContext(run, (context) => planFile(context, file, run.options));
 }
 
 export function checkPrune({ prefix, prune }: PlanOptions): void {

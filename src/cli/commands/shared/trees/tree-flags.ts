@@ -1,12 +1,10 @@
 import { MokvError } from '../../../../shared/errors.ts';
 import { checkText } from '../../../../shared/keys/check-key.ts';
-import { sh } from '../../../../shared/text/hint.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import type { Tree } from '../../../../trees/plan/plan-copy.ts';
 import { treePrefix } from '../../../../trees/tree-prefix.ts';
 import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
 import { type Run, withOptions } from '../../../framework/command-context.ts';
-import { type FolderContext, relativeKeyPath } from '../../../framework/output/key-to-paste.ts';
 
 export const listFlags = [
   flag('--replace-lists', 'replace entire lists without pruning other keys'),
@@ -20,11 +18,6 @@ export const siblingsFlag = flag(
   '--include-siblings',
   'allow --prefix app to change keys outside app/, such as app-eu/port',
 );
-
-export function siblingHint(place: FolderContext, verb: string): (folder: string) => string {
-  return (folder) =>
-    `end the prefix with its separator, as in ${sh`--prefix=${relativeKeyPath(place, folder)}`}; to ${verb} these keys, add --include-siblings`;
-}
 
 export const treeFlags = [
   flag('-r, --recursive', 'treat the arguments as prefixes and include all keys under them'),
