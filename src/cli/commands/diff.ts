@@ -1,10 +1,9 @@
 import { MokvError } from '../../shared/errors.ts';
 import { valueFields } from '../../shared/keys/key-json.ts';
 import { describeRisk } from '../../shared/safety-checks.ts';
-import type { PlannedChange } from '../../trees/plan/plan.ts';
+import { changesValue, type PlannedChange } from '../../trees/plan/plan.ts';
 import { compareTrees, readSource } from '../../trees/plan/plan-copy.ts';
 import type { FilePlan } from '../../trees/plan/plan-file.ts';
-import { changesValue } from '../../trees/plan/plan-writes.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { isStrict } from '../framework/environment.ts';

@@ -11,8 +11,17 @@ import { readAllItems, withoutLeased } from '../read-items.ts';
 import { checkLists } from './list-checks.ts';
 import { enclosingLists, inferLists } from './list-items.ts';
 import { expiredKeyError } from './move-key.ts';
-import { type Plan, type PlannedChange, planChanges, planPruning, type Values } from './plan.ts';
-import { changesValue, hasEffect, planWrites, readTarget } from './plan-writes.ts';
+import {
+  changesValue,
+  hasEffect,
+  type Plan,
+  type PlannedChange,
+  planChanges,
+  planPruning,
+  planWrites,
+  type Values,
+} from './plan.ts';
+import { readTarget } from './read-target.ts';
 
 const limits = {
   /** How much later than its source a copy may expire, because its TTL starts only when the write is applied. */
@@ -126,7 +135,7 @@ export async function planCopy(
   );
   const lists = inferLists(prune || mergeLists ? [] : desired.keys(), target.prefix);
   const present = await readTarget(context, target.prefix, desired, prune ? 'prune' : lists);
-  const writes = planWrites(desired, expiries, present);
+  const writes = planWrites(desired, present, expiries);
   checkOverwrites(writes, overwrite);
   // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
   // source key is deleted.

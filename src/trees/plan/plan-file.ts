@@ -11,8 +11,15 @@ import type { FileContent } from '../formats/file-content.ts';
 import { isPermanent, readItems } from '../read-items.ts';
 import { checkLists } from './list-checks.ts';
 import { enclosingLists } from './list-items.ts';
-import { type Plan, type PlannedChange, planChanges, planPruning } from './plan.ts';
-import { hasEffect, planWrites, readTarget } from './plan-writes.ts';
+import {
+  changesValue,
+  hasEffect,
+  type Plan,
+  type PlannedChange,
+  planPruning,
+  planWrites,
+} from './plan.ts';
+import { readTarget } from './read-target.ts';
 import { scanKeys } from './scan-keys.ts';
 import { checkSiblings, type SiblingOptions } from './sibling-trees.ts';
 import { findFormerLists, readExtraListKeys } from './stored-lists.ts';
@@ -43,10 +50,9 @@ export async function planFile(
   const { prune, replaceLists, mergeLists, allowEmpty } = options;
   await resolveVariables(context, file);
   const stored = await readStored(context, file, options);
-  const written =
-    file.expiries.size === 0
-      ? planChanges(file.values, stored)
-      : planWrites(file.values, file.expiries, stored).filter(hasEffect);
+  // Only an export says when its keys expire.
+  const isNeeded = file.expiries.size > 0 ? hasEffect : changesValue;
+  const written = planWrites(file.values, stored, file.expiries).filter(isNeeded);
   await checkUpdates(reporter, file, written);
   const deletes = prune || replaceLists;
   const deleted = deletes ? await planDeletions(reporter, file, stored) : [];

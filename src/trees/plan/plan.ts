@@ -30,14 +30,32 @@ export type Values = ReadonlyMap<string, Uint8Array>;
 
 /** Returns the creates and updates needed to reach the desired values, sorted by key bytes. */
 export function planChanges(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
-  const changes: PlannedChange[] = [];
-  for (const [key, after] of desired) {
+  return planWrites(desired, current).filter(changesValue);
+}
+
+/** Plans a write of every desired key, which expires at its `localExpiresAtMs` in `expiries` or else is permanent. */
+export function planWrites(
+  desired: Values,
+  current: ReadonlyMap<string, Item>,
+  expiries?: ReadonlyMap<string, number | undefined>,
+): PlannedChange[] {
+  const writes = Array.from(desired, ([key, after]): PlannedChange => {
     const before = current.get(key);
-    if (before === undefined) changes.push({ action: 'create', key, after });
-    else if (Buffer.compare(before.value, after) !== 0)
-      changes.push({ action: 'update', key, before, after });
-  }
-  return sortByKey(changes);
+    const write = { key, after, localExpiresAtMs: expiries?.get(key) };
+    return before ? { action: 'update', before, ...write } : { action: 'create', ...write };
+  });
+  return sortByKey(writes);
+}
+
+/** Whether a write changes a key's value or TTL. A leased key with the same value keeps its lease. */
+export function hasEffect(change: PlannedChange): boolean {
+  if (change.action !== 'update' || changesValue(change)) return true;
+  const { before, localExpiresAtMs } = change;
+  return before.leaseId === 0 && (before.expiresAtMs ?? localExpiresAtMs) !== undefined;
+}
+
+export function changesValue(change: PlannedChange): boolean {
+  return change.action !== 'update' || Buffer.compare(change.before.value, change.after) !== 0;
 }
 
 /** Plans the deletion of keys not in `desired`. Leased keys are left to expire with their leases. */
