@@ -2,10 +2,9 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { isatty } from 'node:tty';
-import { hasKey } from '../../client/keys/read-keys.ts';
 import type { Condition } from '../../client/kv-api.ts';
 import { hintOf, MokvError } from '../../shared/errors.ts';
-import { orFailure, wrapError } from '../../shared/failures.ts';
+import { wrapError } from '../../shared/failures.ts';
 import { isMissingFile } from '../../shared/files/file-error.ts';
 import { checkPrivateDirectory } from '../../shared/files/private-mode.ts';
 import { readSmallFile } from '../../shared/files/small-file.ts';
@@ -19,7 +18,7 @@ import { runChild } from '../../supervisor/process/run-child.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { valueDiff } from '../../terminal/value-diff.ts';
 import { findJsonDefect } from '../../terminal/value-lines.ts';
-import { folderHint } from '../advice/folder-hint.ts';
+import { checkNewKey, folderHint } from '../advice/folder-hint.ts';
 import { offer } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
@@ -37,7 +36,7 @@ import {
 } from '../framework/output/output.ts';
 import { writeStyledLines } from '../framework/output/styled-output.ts';
 import { asMokvError } from '../framework/report-error.ts';
-import { canAsk, checkSafety, isLiteral } from '../framework/safety.ts';
+import { canAsk, checkSafety } from '../framework/safety.ts';
 
 const flags = [
   flag('--allow-empty', 'save an emptied value'),
@@ -234,19 +233,9 @@ async function readOriginal(run: Run, key: string): Promise<OriginalValue> {
   const item = await withClient(run, (client, call) => client.find(key, call));
   if (item)
     return { value: item.value, condition: { type: 'revision', revision: item.modRevision } };
-  await checkSafety(run, await folderRisk(run, key));
+  // An empty editor would hide that the user has named a folder.
+  await checkNewKey(run, key, advice`to see its keys: ${suggest(relativeKeyPath(run, key))}`);
   return { value: new Uint8Array(0), condition: { type: 'absent' } };
-}
-
-/** An empty editor would hide that the user has named a folder. */
-async function folderRisk(run: Run, key: string): Promise<Risk | undefined> {
-  if (!key.endsWith('/') || isLiteral(run)) return undefined;
-  const isFolder = await withClient(run, (client, call) =>
-    orFailure(hasKey(client, { prefix: key }, call)),
-  );
-  if (isFolder !== true) return undefined;
-  const hint = advice`to see its keys: ${suggest(relativeKeyPath(run, key))}; to create a key with this name, put -- before it`;
-  return { check: 'folder-as-key', message: `${quoted(key)} is a folder, not a key`, hint };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { hasKey, readKeys } from '../../client/keys/read-keys.ts';
 import { sh } from '../../shared/text/hint.ts';
-import { folderCandidates, folderHint } from '../advice/folder-hint.ts';
+import { folderHint, showsHints } from '../advice/folder-hint.ts';
 import { allowPartialFlag, requireWholeRange } from '../advice/restricted-reads.ts';
 import { consistencyFlags, withReadClient } from '../framework/arguments/consistency-option.ts';
 import { argument } from '../framework/arguments/flags.ts';
@@ -53,7 +53,9 @@ async function allExist(run: Run<typeof flags>, keys: readonly string[]): Promis
     const items = await readKeys(client, keys, read);
     const absent = keys.filter((_, index) => items[index] === undefined);
     const suggest = (folder: string) => sh`mokv exists --prefix=${folder}`;
-    const hintRequest = { keys: folderCandidates(run, absent), suggest };
+    // Missing keys are routine in a script, so save requests there by checking only names that end in /.
+    const candidates = absent.filter((key) => run.stderr.isTTY || key.endsWith('/'));
+    const hintRequest = { keys: showsHints(run) ? candidates : [], suggest };
     return { items, absent, folderSuggestion: await folderHint(run, client, read, hintRequest) };
   });
   const records = keys.map((key, index) => ({ key, exists: items[index] !== undefined }));

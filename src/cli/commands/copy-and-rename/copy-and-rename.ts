@@ -1,19 +1,17 @@
 import { inChangeset } from '../../../client/keys/changeset.ts';
-import { peek } from '../../../client/keys/read-keys.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { hasCode, orFailure, wrapError } from '../../../shared/failures.ts';
+import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { type Move, moveKey } from '../../../trees/plan/move-key.ts';
-import { folderHint } from '../../advice/folder-hint.ts';
+import { checkNewKey, folderHint } from '../../advice/folder-hint.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { keyToPaste, relativeKeyPath } from '../../framework/output/key-to-paste.ts';
 import { formatWriteResult, printNote, printResult } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
-import { checkSafety, isLiteral } from '../../framework/safety.ts';
 import { outcomeSchema } from '../shared/trees/plan-output.ts';
 import { rejectTreeFlags } from '../shared/trees/tree-flags.ts';
 import { copyFlags, copyTree, type MoveOptions, renameFlags, renameTree } from './move-tree.ts';
@@ -77,13 +75,9 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
   const from = checkKey(request.from);
   const to = checkKey(request.to);
   const command = request.keepsSource ? 'copy' : 'rename';
-  if (to.endsWith('/') && !from.endsWith('/') && !isLiteral(run) && (await isFolder(run, to))) {
+  if (!from.endsWith('/')) {
     const inside = keyToPaste(run, to + from.replace(/.*\//s, ''));
-    await checkSafety(run, {
-      check: 'folder-as-key',
-      message: `the destination ${quoted(to)} is a folder, not a key`,
-      hint: `to ${command} into that folder, use the destination ${inside}; to create a key with that name, put -- before the keys`,
-    });
+    await checkNewKey(run, to, `to ${command} into that folder, use the destination ${inside}`);
   }
   const { ttl: keepsTtl, keepTtl: keepsLease } = run.options;
   const { revision, created } = await withClient(run, async (client, call) => {
@@ -104,12 +98,4 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
   const record = { from, key: to, rev: revision, created };
   await printResult(run, { text: formatWriteResult(revision), record });
   if (!created) await printNote(run, `${quoted(to)} was replaced`);
-}
-
-/** Whether there are keys under `name`, but no key with that name, such as Consul's folder marker. */
-function isFolder(run: Run, name: string): Promise<boolean> {
-  return withClient(run, async (client, call) => {
-    const found = await orFailure(peek(client, { prefix: name }, call), ['PERMISSION_DENIED']);
-    return !(found instanceof MokvError) && (found.first?.key ?? name) !== name;
-  });
 }

@@ -3,6 +3,7 @@ import { hasKey } from '../../../client/keys/read-keys.ts';
 import type { KeyRange, ReadOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
+import { orFailure } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import {
   compilePattern,
@@ -161,35 +162,19 @@ function substringHint(place: FolderContext, match: string): string | undefined 
 }
 
 /**
- * Returns true if an argument containing `*` matches no keys literally but does match as a pattern, in which case "not
- * found" would be misleading. Returns false if the check fails, e.g. for a write-only user.
+ * Throws USAGE if the positional argument matches no keys literally but does match as a pattern, in which case "not
+ * found" would be misleading. A --prefix value is always literal. Passes if a lookup fails, e.g. for a write-only user.
  */
-async function isMeantAsPattern(
-  client: KvClient,
-  text: string,
-  literal: KeyRange,
-  read: ReadOptions,
-): Promise<boolean> {
-  if (!text.includes('*')) return false;
-  try {
-    if (await hasKey(client, literal, read)) return false;
-    return await hasKey(client, {}, { ...read, match: text });
-  } catch (error) {
-    if (error instanceof MokvError && error.code !== 'CANCELLED') return false;
-    throw error;
-  }
-}
-
-/** Throws USAGE if the positional argument appears to be a pattern. A --prefix value is always literal. */
 export async function rejectPattern(
   place: FolderContext,
   client: KvClient,
   read: ReadOptions,
   { command, argument = '' }: { readonly command: string; readonly argument: string | undefined },
 ): Promise<void> {
-  if (await isMeantAsPattern(client, argument, { prefix: argument }, read)) {
+  if (!argument.includes('*')) return;
+  if ((await orFailure(hasKey(client, { prefix: argument }, read))) !== false) return;
+  if ((await orFailure(hasKey(client, {}, { ...read, match: argument }))) === true)
     throw patternAsPrefixError(place, command, argument);
-  }
 }
 
 export function patternAsPrefixError(

@@ -1,5 +1,4 @@
 import { singleKeyRange } from '../../../../client/keys/key-range.ts';
-import { hasKey } from '../../../../client/keys/read-keys.ts';
 import type {
   AnyOperation,
   CallOptions,
@@ -14,6 +13,7 @@ import type { Risk } from '../../../../shared/safety-checks.ts';
 import { advice, sh } from '../../../../shared/text/hint.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import { asFolder } from '../../../../terminal/key-path.ts';
+import { folderRisk, isFolder } from '../../../advice/folder-hint.ts';
 import { flag } from '../../../framework/arguments/flags.ts';
 import { patternHint } from '../../../framework/arguments/key-selection.ts';
 import type { LocalRun } from '../../../framework/command-context.ts';
@@ -111,11 +111,9 @@ async function riskIfMissing(
     const hint = advice`${patternHint(run, 'delete', name) ?? 'use --match'}; ${intent}`;
     return { check: 'literal-wildcard', message, hint };
   }
-  const prefix = asFolder(name);
-  if (operation.type !== 'delete' || (await orFailure(hasKey(client, { prefix }, read))) !== true)
-    return undefined;
-  const hint = advice`to delete its keys: ${sh`mokv delete -r ${relativeKeyPath(run, prefix)}`}; ${intent}`;
-  return { check: 'folder-as-key', message: `${quoted(name)} is a folder, not a key`, hint };
+  if (operation.type !== 'delete' || !(await isFolder(client, name, read))) return undefined;
+  const command = sh`mokv delete -r ${relativeKeyPath(run, asFolder(name))}`;
+  return folderRisk(name, advice`to delete its keys: ${command}; ${intent}`);
 }
 
 /** Uses a dry run, which needs no permission to read. */
