@@ -3,6 +3,7 @@ import { findEach } from '../client/keys/read-keys.ts';
 import type { Item, RestrictionListener } from '../client/kv-api.ts';
 import { MokvError } from '../shared/errors.ts';
 import { quoted } from '../shared/text/quoted.ts';
+import { unixTimeMs } from '../shared/time/unix-time.ts';
 import { noteKeys, type Reporter, type TreeContext } from './context.ts';
 
 const limits = {
@@ -51,8 +52,10 @@ export async function withoutLeased(reporter: Reporter, items: readonly Item[]):
   return items.filter(({ leaseId }) => leaseId === 0);
 }
 
-export function filterExpiring(items: readonly Item[]): Item[] {
-  return items.filter(({ expiresAtMs }) => expiresAtMs !== undefined);
+/** Adds the remaining TTL to an item that was read from a file, and so has none from a server. */
+export function withRemainingTtl(item: Item): Item {
+  const { expiresAtMs } = item;
+  return expiresAtMs ? { ...item, remainingMs: Math.max(expiresAtMs - unixTimeMs(), 0) } : item;
 }
 
 export function isPermanent(item: Item | undefined): boolean {

@@ -1,6 +1,7 @@
-import { describeRestriction, rejectIfRestricted } from '../../client/keys/key-range.ts';
+import { describeRestriction } from '../../client/keys/key-range.ts';
 import type { KeyRange, RestrictionListener } from '../../client/kv-api.ts';
-import { flag } from '../framework/arguments/flags.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { flag, type OptionsOf } from '../framework/arguments/flags.ts';
 import type { CommandContext, LocalRun } from '../framework/command-context.ts';
 import { formatStderrMessage } from '../framework/output/output.ts';
 
@@ -9,15 +10,18 @@ export const allowPartialFlag = flag(
   'continue with only the keys that you have permission to read',
 );
 
+export type PartialOptions = Partial<OptionsOf<typeof allowPartialFlag>>;
+
 /** For a result that stands for the whole range: fails with PERMISSION_DENIED, or warns with --allow-partial. */
-export function requireWholeRange(
-  run: LocalRun<typeof allowPartialFlag>,
+export function reportPartialRead(
+  run: LocalRun<PartialOptions>,
   range: KeyRange,
   consequence: string,
-): RestrictionListener {
-  if (run.options.allowPartial) return warnIfRestricted(run, range, consequence);
+): void {
+  const message = describeRestriction(range, consequence);
   const hint = 'select only keys that you can read, or add --allow-partial to accept that';
-  return rejectIfRestricted(range, consequence, hint);
+  if (!run.options.allowPartial) throw new MokvError('PERMISSION_DENIED', message, { hint });
+  run.stderr.write(formatStderrMessage(message));
 }
 
 /** Warns once, even with --quiet, so a partial result is never mistaken for a complete one. */

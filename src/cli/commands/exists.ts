@@ -1,7 +1,7 @@
 import { hasKey, readKeys } from '../../client/keys/read-keys.ts';
 import { sh } from '../../shared/text/hint.ts';
 import { folderHint, showsHints } from '../advice/folder-hint.ts';
-import { allowPartialFlag, requireWholeRange } from '../advice/restricted-reads.ts';
+import { allowPartialFlag, reportPartialRead } from '../advice/restricted-reads.ts';
 import { consistencyFlags, withReadClient } from '../framework/arguments/consistency-option.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import {
@@ -77,7 +77,7 @@ async function anyExists(run: Run<typeof flags>, selection: Selection): Promise<
     hasKey(client, selection.range, { ...read, ...selection.matching, onRestricted }),
   );
   if (isRestricted && !exists)
-    requireWholeRange(run, selection.range, 'a matching key may be hidden').onRestricted?.();
+    reportPartialRead(run, selection.range, 'a matching key may be hidden');
   if (isJson(run.options.output)) await printJson(run, [{ exists }]);
   if (exists) return true;
   const { message, hint } = emptySelectionError(run, 'exists', selection);

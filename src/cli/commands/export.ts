@@ -1,5 +1,5 @@
 import { readAsOf } from '../../client/keys/read-keys.ts';
-import type { Item, RangeEntry } from '../../client/kv-api.ts';
+import type { Item } from '../../client/kv-api.ts';
 import { isMissingMethod } from '../../client/unsupported-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
@@ -7,15 +7,13 @@ import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { sh } from '../../shared/text/hint.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
-import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { noteKeys } from '../../trees/context.ts';
 import { formatEnv } from '../../trees/formats/env-file.ts';
 import { formatYaml } from '../../trees/formats/format-yaml.ts';
 import { readKeyNames, readNamedKeys } from '../../trees/formats/read-go-keys.ts';
-import { filterExpiring, withoutLeased } from '../../trees/read-items.ts';
-import type { Backup } from '../../trees/revert/from-backup.ts';
+import { withoutLeased, withRemainingTtl } from '../../trees/read-items.ts';
 import { endsMidSegment } from '../../trees/tree-prefix.ts';
-import { allowPartialFlag, requireWholeRange } from '../advice/restricted-reads.ts';
+import { allowPartialFlag, reportPartialRead } from '../advice/restricted-reads.ts';
 import { asOfFlags } from '../framework/arguments/as-of-options.ts';
 import { withTransferClient } from '../framework/arguments/connection-options.ts';
 import { flag } from '../framework/arguments/flags.ts';
@@ -26,11 +24,12 @@ import {
   patternAsPrefixError,
   prefixArgument,
   rejectPattern,
+  type Selection,
   selectionFlags,
   watchedRange,
 } from '../framework/arguments/key-selection.ts';
 import { readLines } from '../framework/arguments/read-input.ts';
-import { defineCommand, type LocalRun, type Run } from '../framework/command-context.ts';
+import { defineCommand, type Run } from '../framework/command-context.ts';
 import { type FolderContext, relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { printNote, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
@@ -88,17 +87,8 @@ Leased keys (locks, elections) are exported with their lease_id and skipped by i
   action: exportKeys,
 });
 
-type Entries = AsyncIterable<RangeEntry | Item> | Iterable<Item>;
-
-/** What is known about the source before its first key is printed. */
-interface Source {
-  /** The current time, for items read from disk, which have no server-computed TTL. */
-  now?: number;
-  /** Whether selected keys are missing, so that `apply --prune` must not use the export. */
-  partial?: true;
-}
-
-type Print = (item: Item, source: Source) => Promise<unknown> | undefined;
+/** `isPartial` says that selected keys are missing, so that `apply --prune` must not use the export. */
+type Print = (item: Item, isPartial: boolean) => Promise<unknown> | undefined;
 
 async function exportKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { output, prefix: literalPrefix } = run.options;
@@ -114,8 +104,8 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
   }
   await printExportLines(run, async (add) => {
     const skipped = new SkippedKeys(run);
-    await readSelected(run, argument, async (item, source) =>
-      add(await formatExportLine(item, skipped, source)),
+    await readSelected(run, argument, async (item, isPartial) =>
+      add(await formatExportLine(item, skipped, isPartial)),
     );
     skipped.end();
   });
@@ -127,63 +117,52 @@ async function readSelected(
   print: Print,
 ): Promise<void> {
   const selection = parsePrefixSelection(argument, run.options);
-  const { fromBackup } = run.options;
-  let isEmpty = true;
-  const source: Source = {};
-  const printAll = async (items: Entries): Promise<void> => {
-    const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
-    try {
-      for await (const item of items) {
-        if (!('key' in item)) continue;
-        await print(item, source);
-        progress.add(1);
-        isEmpty = false;
-      }
-    } finally {
-      progress.end();
-    }
+  const progress = createProgress(run, { label: 'exporting', unit: 'keys' });
+  const add: Print = (item, isPartial) => {
+    progress.add(1);
+    return print(item, isPartial);
   };
-  if (fromBackup === undefined) await readCluster(run, argument, source, printAll);
-  else {
-    const backup = await readBackup(run, fromBackup, createKeyFilter(selection));
-    isEmpty = backup.items.length === 0;
-    if (isEmpty && argument?.includes('*')) throw patternAsPrefixError(run, 'export', argument);
-    await printAll(await selectCurrent(run, backup, source));
-  }
-  if (!isEmpty) return;
+  const read = run.options.fromBackup === undefined ? readCluster : readBackupFile;
+  if (await read(run, selection, argument, add).finally(progress.end)) return;
   // Warn even with JSON output, because an empty export could be mistaken for a valid backup.
   const { message, hint } = emptySelectionError(run, 'export', selection);
   await printWarning(run, `${message}; the export is empty`, hint);
 }
 
+/** Returns whether it has found any key. */
 async function readCluster(
   run: Run<typeof flags>,
+  selection: Selection,
   argument: string | undefined,
-  source: Source,
-  use: (items: Entries) => Promise<void>,
-): Promise<void> {
-  const selection = parsePrefixSelection(argument, run.options);
+  print: Print,
+): Promise<boolean> {
   const { keysFrom } = run.options;
   const past = run.options.rev ?? run.options.at;
   const names =
     keysFrom === undefined ? undefined : await readKeyNames(keysFrom, readLines(run, keysFrom));
-  const whole = requireWholeRange(run, selection.range, 'the export may be incomplete');
+  let isPartial = false;
   const onRestricted = (): void => {
-    whole.onRestricted?.();
-    source.partial = true;
+    reportPartialRead(run, selection.range, 'the export may be incomplete');
+    isPartial = true;
   };
   try {
-    await withTransferClient(run, async (client, call) => {
+    return await withTransferClient(run, async (client, call) => {
       // For a historical read, narrow the range to the literal prefix of the --match pattern, because versions kept by
       // retention rules can only be read by prefix.
       const range = past ? watchedRange(selection) : selection.range;
       const read = await readAsOf(client, range, past, call);
       await rejectPattern(run, client, call, { command: 'export', argument });
-      await use(
+      const items =
         names === undefined
           ? client.rangeAll(range, { ...read, ...selection.matching, onRestricted })
-          : readNamedKeys(client, names, call, createKeyFilter(selection)),
-      );
+          : readNamedKeys(client, names, call, createKeyFilter(selection));
+      let hasKeys = false;
+      for await (const item of items) {
+        if (!('key' in item)) continue;
+        await print(item, isPartial);
+        hasKeys = true;
+      }
+      return hasKeys;
     });
   } catch (error) {
     throw !names && isMissingMethod(error) ? keysUnavailableError(error) : error;
@@ -191,24 +170,30 @@ async function readCluster(
 }
 
 /** Skips expired keys, and all keys with a TTL if any of them may be a lock, which a copy would take or block. */
-async function selectCurrent(
-  run: LocalRun<typeof flags>,
-  { items, marksLeases }: Backup,
-  source: Source,
-): Promise<readonly Item[]> {
-  const now = unixTimeMs();
-  source.now = now;
-  const isKept = ({ expiresAtMs }: Item): boolean =>
-    expiresAtMs === undefined || (marksLeases && expiresAtMs > now);
-  const skipped = items.filter((item) => !isKept(item)).map(({ key }) => key);
-  if (run.options.includeExpiring || skipped.length === 0) return items;
-  if (!marksLeases && items.some(({ expiresAtMs = 0 }) => expiresAtMs > now)) source.partial = true;
-  const why = marksLeases
-    ? 'already expired'
-    : 'a backup from 0.6.0 or older does not tell a TTL from the lease of a lock';
-  const hint = 'to export them, add --include-expiring';
-  await printWarning(run, `${formatKeyCount(skipped)} skipped: ${why}`, hint);
-  return items.filter(isKept);
+async function readBackupFile(
+  run: Run<typeof flags>,
+  selection: Selection,
+  argument: string | undefined,
+  print: Print,
+): Promise<boolean> {
+  const { fromBackup = '', includeExpiring } = run.options;
+  const backup = await readBackup(run, fromBackup, createKeyFilter(selection));
+  const items = backup.items.map(withRemainingTtl);
+  if (items.length === 0 && argument?.includes('*'))
+    throw patternAsPrefixError(run, 'export', argument);
+  const isKept = ({ remainingMs }: Item): boolean =>
+    includeExpiring || remainingMs === undefined || (backup.marksLeases && remainingMs > 0);
+  const skipped = items.filter((item) => !isKept(item));
+  if (skipped.length > 0) {
+    const why = backup.marksLeases
+      ? 'already expired'
+      : 'a backup from 0.6.0 or older does not tell a TTL from the lease of a lock';
+    const message = `${formatKeyCount(skipped.map(({ key }) => key))} skipped: ${why}`;
+    await printWarning(run, message, 'to export them, add --include-expiring');
+  }
+  const isPartial = skipped.some(({ remainingMs }) => remainingMs !== 0);
+  for (const item of items.filter(isKept)) await print(item, isPartial);
+  return items.length > 0;
 }
 
 /**
@@ -238,7 +223,8 @@ async function formatTreeDocument(
   const format = run.options.output === 'yaml' ? formatYaml : formatEnv;
   const onNote = (note: string, hint: string): void => void printNote(run, note, hint);
   const text = format(items, prefix, { ...run.options, onNote });
-  await noteKeys(reporter, filterExpiring(items), 'exported without TTL');
+  const expiring = items.filter(({ expiresAtMs }) => expiresAtMs);
+  await noteKeys(reporter, expiring, 'exported without TTL');
   return renderValue(Buffer.from(text), run.options, run.stdout);
 }
 
@@ -255,16 +241,16 @@ export function exportSchema({ z, exportedKeySchema }: SchemaParts) {
 export async function formatExportLine(
   item: Item,
   skipped: SkippedKeys,
-  { now, partial }: Source,
+  isPartial = false,
 ): Promise<string> {
-  const { key, value, expiresAtMs } = item;
+  const { key, value, remainingMs } = item;
   if (item.rawKey) {
     const hint =
       "only a restore copies such keys: run 'mokv snapshot save FILE', or 'mokv data save FILE' on a stopped node, then 'mokv snapshot restore FILE'";
     await skipped.add(key, 'is not UTF-8', hint);
     return '';
   }
-  const left = now === undefined ? item.remainingMs : expiresAtMs && expiresAtMs - now;
-  const ttl = left === undefined ? {} : { ttl_ms: Math.max(left, 1) };
+  const ttl = remainingMs === undefined ? {} : { ttl_ms: Math.max(remainingMs, 1) };
+  const partial = isPartial || undefined;
   return `${jsonText({ key, ...valueFields(value), ...metaFields(item), ...ttl, partial })}\n`;
 }

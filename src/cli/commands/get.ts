@@ -82,7 +82,7 @@ async function getSelected(run: Run<typeof flags>, selection: Selection): Promis
     const read = await readAsOf(client, range, past, present);
     const request = {
       ...read,
-      ...warnIfRestricted(run, range, 'some may be missing'),
+      ...warnIfRestricted(run, range),
       keysOnly,
       meta: options.meta ?? false,
     };

@@ -2,10 +2,9 @@ import type { SnapshotOrigin } from '../../api/snapshot-head.ts';
 import type { Item } from '../../client/kv-api.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
-import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import type { TreeContext } from '../context.ts';
 import type { Plan } from '../plan/plan.ts';
-import { isPermanent } from '../read-items.ts';
+import { isPermanent, withRemainingTtl } from '../read-items.ts';
 import { isRestorable, type Reversal, type Scope, type Warning } from './reversal.ts';
 import { rawNameOf } from './revision-log.ts';
 import { compareWithPresent } from './rewind.ts';
@@ -38,11 +37,6 @@ export async function rewindToBackup(
     // The client knows its cluster from the read above.
     warnings: checkCluster(clusterId, context.client.clusterId),
   };
-}
-
-function withRemainingTtl(item: Item): Item {
-  const { expiresAtMs } = item;
-  return expiresAtMs ? { ...item, remainingMs: Math.max(expiresAtMs - unixTimeMs(), 0) } : item;
 }
 
 function checkCluster(source: string, target: string | undefined): Warning[] {

@@ -12,6 +12,7 @@ import {
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { version } from '../../../shared/version.ts';
+import { withRemainingTtl } from '../../../trees/read-items.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import {
   defineCommand,
@@ -96,7 +97,7 @@ function exportData(run: LocalRun<DataOptions>, prefix: string): Promise<void> {
     const start = byteStringOfText(prefix);
     for (const [key, item] of store.view().entries(start)) {
       if (!key.startsWith(start)) break;
-      await add(await formatExportLine(toClientItem(key, item), skipped, { now: unixTimeMs() }));
+      await add(await formatExportLine(withRemainingTtl(toClientItem(key, item)), skipped));
     }
     skipped.end();
   });

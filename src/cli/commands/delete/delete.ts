@@ -7,7 +7,7 @@ import { formatKeySamples, samplesMax } from '../../../shared/keys/key-samples.t
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { resolvePath } from '../../../terminal/key-path.ts';
-import { allowPartialFlag, requireWholeRange } from '../../advice/restricted-reads.ts';
+import { allowPartialFlag, reportPartialRead } from '../../advice/restricted-reads.ts';
 import { slashHint } from '../../advice/slash-hint.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
@@ -190,7 +190,8 @@ async function deleteMatching(
       client.count(selection.range, {
         ...call,
         ...selection.matching,
-        ...requireWholeRange(run, watchedRange(selection), 'others would not be deleted'),
+        onRestricted: () =>
+          reportPartialRead(run, watchedRange(selection), 'others would not be deleted'),
       }),
     );
     return { deleted, revision };

@@ -7,10 +7,9 @@ import { formatKeySamples } from '../../../../shared/keys/key-samples.ts';
 import { limits } from '../../../../shared/keys/size-limits.ts';
 import { count } from '../../../../shared/text/quantity.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
-import { type allowPartialFlag, requireWholeRange } from '../../../advice/restricted-reads.ts';
+import { type PartialOptions, reportPartialRead } from '../../../advice/restricted-reads.ts';
 import { type ConfirmOptions, confirm } from '../../../framework/arguments/confirm.ts';
 import { withTransferClient } from '../../../framework/arguments/connection-options.ts';
-import type { OptionsOf } from '../../../framework/arguments/flags.ts';
 import {
   describeSelection,
   type Selection,
@@ -33,16 +32,13 @@ interface Change {
  * deleted in the meantime aren't counted.
  */
 export async function changeSelected(
-  run: Run<ConfirmOptions & OptionsOf<typeof allowPartialFlag>>,
+  run: Run<ConfirmOptions & PartialOptions>,
   { selection, buildPrompt, buildOperation, done }: Change,
 ): Promise<{ readonly changed: number; readonly revision: number }> {
-  const restriction = requireWholeRange(
-    run,
-    watchedRange(selection),
-    `others would not be ${done}`,
-  );
+  const onRestricted = () =>
+    reportPartialRead(run, watchedRange(selection), `others would not be ${done}`);
   const { keys, ...listed } = await withTransferClient(run, (client, call) =>
-    selectedKeys(client, selection, { ...call, ...restriction }),
+    selectedKeys(client, selection, { ...call, onRestricted }),
   );
   const total = keys.length;
   const result = { changed: 0, revision: listed.revision };
