@@ -1,7 +1,8 @@
 import type { ResolvedConnection } from '../client/contexts/resolve-connection.ts';
 
 /**
- * Returns the context name to display. A non-production context is hidden if something overrides its endpoints, since they may then point to another cluster.
+ * Returns the context name to display. A non-production context is hidden if something overrides its endpoints,
+ * since they may then point to another cluster.
  */
 export function shownContext(connection: ResolvedConnection): string | undefined {
   return connection.production || !isOverridden(connection) ? connection.context.value : undefined;

@@ -1,7 +1,6 @@
 import { describeRisk, isHarmful, type Risk, refusal } from '../../shared/safety-checks.ts';
 import { type ConfirmOptions, confirm } from './arguments/confirm.ts';
-import type { CommandContext, LocalRun } from './command-context.ts';
-import { isTyped, reportToHost } from './command-context.ts';
+import { type CommandContext, isTyped, type LocalRun, reportToHost } from './command-context.ts';
 import { isStrict } from './environment.ts';
 import { formatStderrMessage } from './output/output.ts';
 

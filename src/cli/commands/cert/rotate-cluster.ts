@@ -18,7 +18,7 @@ import { count } from '../../../shared/text/quantity.ts';
 import { confirm } from '../../framework/arguments/confirm.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { printResult, printWarning } from '../../framework/output/output.ts';
-import { checkSafety, warnOrRefuse } from '../../framework/safety.ts';
+import { warnOrRefuse } from '../../framework/safety.ts';
 import { callEach, throwFailure } from '../shared/call-nodes.ts';
 import { type Member, progressOf, requireReachable, type Survey } from './rotation-members.ts';
 import type { RotateRun } from './rotation-options.ts';
@@ -178,8 +178,8 @@ async function confirmStep(
     message: `${step} breaks the access files that hold these credentials: ${formatCredentials(atRisk)}`,
     hint: "replace each file and revoke the old one with 'mokv token revoke ID' or 'mokv cert revoke SERIAL', or pass --force",
   };
-  if (lockedOut.length === 0) return checkSafety(run, risk);
   warnOrRefuse(run, risk);
+  if (lockedOut.length === 0) return;
   const effect = `${step} would lock out users ${who}: ${formatUsers(lockedOut)}`;
   if (yes || (run.stdin.isTTY && input)) return confirm(run, `${effect}. Continue?`);
   throw new MokvError('USAGE', effect, {

@@ -14,8 +14,7 @@ import {
   skippedKeyHint,
   type Warning,
 } from '../../../trees/revert/reversal.ts';
-import type { LocalRun } from '../../framework/command-context.ts';
-import { reportToHost } from '../../framework/command-context.ts';
+import { type LocalRun, reportToHost } from '../../framework/command-context.ts';
 import {
   commandAtRoot,
   type FolderContext,

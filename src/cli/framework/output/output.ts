@@ -2,8 +2,13 @@ import { once } from 'node:events';
 import type { Hint } from '../../../shared/text/hint.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
-import type { CommandContext, LocalRun, OutputFormat, OutputStream } from '../command-context.ts';
-import { reportToHost } from '../command-context.ts';
+import {
+  type CommandContext,
+  type LocalRun,
+  type OutputFormat,
+  type OutputStream,
+  reportToHost,
+} from '../command-context.ts';
 
 export const outputFormats = ['plain', 'table', 'json', 'ndjson', 'name', 'raw'] as const;
 

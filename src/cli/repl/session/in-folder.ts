@@ -116,10 +116,10 @@ class PathResolver {
     const kind = kinds[placeholder];
     if (kind === undefined) return value;
     if (Array.isArray(value)) return value.map((one) => this.resolve(placeholder, one));
-    return typeof value === 'string' ? this.resolveOne(kind, value) : value;
+    return typeof value === 'string' ? this.#resolveOne(kind, value) : value;
   }
 
-  resolveOne(kind: Kind, path: string): string {
+  #resolveOne(kind: Kind, path: string): string {
     const label = kind === 'tree' ? 'prefix' : kind;
     checkPath(this.#place, label, path);
     const { base, rest } = splitPath(this.folder, path);

@@ -8,8 +8,7 @@ import { escapeBytes, escapeLine } from '../../../../terminal/escape-control.ts'
 import { plain } from '../../../../terminal/styled-text.ts';
 import { valueDiff } from '../../../../terminal/value-diff.ts';
 import type { Plan, PlannedChange } from '../../../../trees/plan/plan.ts';
-import type { LocalRun } from '../../../framework/command-context.ts';
-import { reportToHost } from '../../../framework/command-context.ts';
+import { type LocalRun, reportToHost } from '../../../framework/command-context.ts';
 import { colorLevel, loadChalk } from '../../../framework/output/color.ts';
 import { isJson, printResult, writeRaw } from '../../../framework/output/output.ts';
 import type { SchemaParts } from '../../../framework/output/schema-parts.ts';
