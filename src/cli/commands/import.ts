@@ -1,5 +1,6 @@
 import { inChangeset } from '../../client/keys/changeset.ts';
 import type { ImportedItem, ImportResult } from '../../client/kv-api.ts';
+import type { MokvError } from '../../shared/errors.ts';
 import { hasCode, wrapError } from '../../shared/failures.ts';
 import { isStream } from '../../shared/files/stream-file.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
@@ -64,28 +65,19 @@ and non-UTF-8 keys are skipped and reported on stderr. Non-UTF-8 keys also cause
 });
 
 async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
-  const { prefix = '', ifAbsent, dryRun = false } = run.options;
+  const { ifAbsent, dryRun = false } = run.options;
   const progress = createProgress(run, { label: 'importing', unit: 'keys' });
   const reader = new ExportReader(run.options.format);
-  const mayReachSiblings = endsMidSegment(prefix);
-  let failure: unknown;
   let sent = 0;
   let processed = 0;
   // Once keys have been sent, answering no could not leave the store unchanged.
   const onRisk = (risk: Risk) => (sent === 0 ? checkSafety : warnOrRefuse)(run, risk);
   async function* items(): AsyncGenerator<ImportedItem, void, void> {
-    try {
-      await rejectIncompleteFile(run, file);
-      for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
-        const prefixed = { ...item, key: checkKey(`${prefix}${item.key}`) };
-        if (mayReachSiblings) warnOrRefuse(run, ...checkSiblings(prefix, [prefixed], run.options));
-        yield prefixed;
-        progress.add(1);
-        sent += 1;
-      }
-    } catch (error) {
-      failure = error;
-      throw error;
+    await checkFile(run, file);
+    for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
+      yield withPrefix(run, item);
+      progress.add(1);
+      sent += 1;
     }
   }
   const onProgress = (done: { readonly sent: number }): void => {
@@ -95,11 +87,11 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
     const write = dryRun ? call : await inChangeset(client, call);
     const options = { ...write, ifAbsent, dryRun, onProgress };
     return client.import(items(), options).catch((error: unknown) => {
-      if (!hasCode(error, 'USAGE') || !hasCode(failure, 'USAGE')) throw error;
-      if (sent === 0) throw withApplyHint(run, failure, file);
+      if (!hasCode(error, 'USAGE')) throw error;
+      if (sent === 0) throw withApplyHint(run, error, file);
       // The client reports an error in the input only between batches, so the count is exact.
-      const message = `${failure.message}; ${count(processed, 'key')} imported before this error`;
-      throw wrapError(failure, { message });
+      const message = `${error.message}; ${count(processed, 'key')} imported before this error`;
+      throw wrapError(error, { message });
     });
   }).finally(() => progress.end());
   await print(run, result, reader.leased.count);
@@ -107,18 +99,35 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   reader.rejectBinaryKeys();
 }
 
-function withApplyHint(run: Run<typeof flags>, error: unknown, file: string): unknown {
-  if (!hasCode(error, 'USAGE') || !isConfigFileName(file)) return error;
+function withPrefix(run: Run<typeof flags>, item: ImportedItem): ImportedItem {
+  const { prefix = '' } = run.options;
+  const prefixed = { ...item, key: checkKey(`${prefix}${item.key}`) };
+  warnOrRefuse(run, ...checkSiblings(prefix, [prefixed], run.options));
+  return prefixed;
+}
+
+function withApplyHint(run: Run<typeof flags>, error: MokvError, file: string): MokvError {
+  if (!isConfigFileName(file)) return error;
   const { prefix } = run.options;
   const apply = sh`mokv apply ${file} --prefix=${prefix ? relativeKeyPath(run, prefix) : undefined}`;
   const hint = advice`import only reads exports; for a config file, run: ${apply}`;
   return wrapError(error, { hint });
 }
 
-/** Finds a failed or truncated export before any write. Splitting a file costs a quarter of parsing it. */
-async function rejectIncompleteFile(run: Run<typeof flags>, file: string): Promise<void> {
+/**
+ * Finds a failed or truncated export, or a key outside the prefix's folder, before any write. Only the latter needs the
+ * file to be parsed, which costs four times as much as splitting it.
+ */
+async function checkFile(run: Run<typeof flags>, file: string): Promise<void> {
   if (file === '-' || (await isStream(file))) return;
-  for await (const record of readJsonRecords(openInput(run, file))) {
+  const { prefix = '', format, includeSiblings } = run.options;
+  const records = readJsonRecords(openInput(run, file));
+  if (endsMidSegment(prefix) && !includeSiblings) {
+    for await (const item of new ExportReader(format).items(records, () => undefined))
+      withPrefix(run, item);
+    return;
+  }
+  for await (const record of records) {
     // The reader has better errors for a file that is not an export.
     if (!record.text.startsWith('{')) return;
     rejectFailedExport(record);

@@ -1,3 +1,6 @@
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { nodeForEachTest } from '../../../../../test/support/cli/command-node.ts';
 
@@ -26,6 +29,16 @@ it.each([
   for (const key of keys) await node.kv.set(key, '1');
   const { stdout } = await node.run(`apply - -y --prune --prefix ${prefix}`, { stdin });
   expect(stdout).toContain(`1 created, 0 updated, ${keys.length} deleted`);
+});
+
+it('import writes nothing if only the last key of a large file is outside the folder', async () => {
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'mokv-siblings-'));
+  const file = join(directory.path, 'keys.ndjson');
+  const keys = [...Array.from({ length: 1500 }, (_, at) => `/${at}`), 'ping'];
+  await writeFile(file, keys.map((key) => `{"key":"${key}","value":"1"}\n`).join(''));
+  const stderr = expect.stringContaining('[ambiguous-prefix]');
+  expect(await node.run(`import ${file} --prefix shop`)).toMatchObject({ exit: 2, stderr });
+  expect((await node.run('count')).stdout).toBe('0\n');
 });
 
 it('revert changes keys outside the folder only with --include-siblings', async () => {
