@@ -1,4 +1,4 @@
-import type { AnyTransaction, TxnResult } from '../../client/kv-api.ts';
+import type { AnyOperation, AnyTransaction, TxnResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
@@ -66,11 +66,7 @@ async function txn(run: Run<typeof flags>, file: string | undefined): Promise<vo
   checkSize(transaction);
   const { requestId } = run.options;
   const result = await withClient(run, async (client, call) => {
-    // Other names are not checked: a comparison may rule out their branch, or a retry may find them deleted.
-    const suspects = [...transaction.success, ...transaction.failure].filter((one) =>
-      /\/$|\*/.test('key' in one ? one.key : (one.range.prefix ?? '')),
-    );
-    await checkDeletes(run, client, suspects, call);
+    await checkDeletes(run, client, findSuspects(transaction), call);
     return txnUnlessErasing(client, transaction, { ...call, requestId });
   });
   await print(run, transaction, result);
@@ -78,6 +74,17 @@ async function txn(run: Run<typeof flags>, file: string | undefined): Promise<vo
   if (result.succeeded) return;
   throw new MokvError('CONDITION_FAILED', 'transaction comparison failed', {
     hint: transaction.failure.length === 0 ? undefined : 'the "else" operations were executed',
+  });
+}
+
+/**
+ * Returns the operations whose name is written like a folder or a pattern, unless a comparison treats it as a key. Other
+ * names are not checked: a comparison may rule out their branch, or a retry may find them deleted.
+ */
+function findSuspects({ compares, success, failure }: AnyTransaction): AnyOperation[] {
+  return [...success, ...failure].filter((one) => {
+    const name = 'key' in one ? one.key : (one.range.prefix ?? '');
+    return /\/$|\*/.test(name) && !compares.some(({ key }) => key === name);
   });
 }
 

@@ -166,8 +166,9 @@ function findSwallowedFlag(
   { changesData }: Traits,
 ): Risk | undefined {
   for (const { option, value = '' } of flags) {
-    const [next = ''] = value.split('=');
-    if (!/^-\S+$/.test(next)) continue;
+    // Only the flag's name, because the rest of `-cfoo` or `--if-value=foo` may be a secret.
+    const [, next] = /^(--[^\s=]+|-[^\s=])[^\s=]*(=|$)/.exec(value) ?? [];
+    if (next === undefined) continue;
     const { flags: swallowed, unknown } = splitWords(options, [value]);
     if (!isHelpRequest({ flags: [], unknown }) && (swallowed.length === 0 || unknown.length > 0))
       continue;

@@ -64,6 +64,7 @@ describe('a harmful call', () => {
     ['delete a tmp/', 'folder-as-key', 'delete a tmp/ --if-exists'],
     ['delete tmp/ --dry-run', 'folder-as-key', 'delete -r tmp/ --dry-run'],
     ['delete a tmp/*', 'literal-wildcard', 'delete a tmp/* --if-exists'],
+    ['delete -yr tmp x*', 'literal-wildcard', 'delete -yr tmp x* --if-exists'],
     ['delete -y --prefix tmp/*', 'literal-wildcard', 'delete -y --prefix tmp/* --if-exists'],
     ['retention purge tmp -y', 'folder-as-key', 'retention purge -y -- tmp'],
     ['retention purge gone/ -y', 'folder-as-key', 'retention purge -y --prefix gone/'],
@@ -137,6 +138,17 @@ describe('a harmful call', () => {
     ['txn --if-exists', 'then: [{op: delete, key: tmp/}]'],
   ])('is not seen by %s in %j', async (line, stdin) => {
     expect(await node.run(line, { stdin })).toMatchObject({ exit: 0 });
+  });
+
+  it('is not seen in a transaction that compares the key which it deletes', async () => {
+    const stdin = 'compares: [{key: dns/*, exists: true}]\nthen: [{op: delete, key: dns/*}]';
+    expect(await node.run('txn', { stdin })).toMatchObject({ exit: 4 });
+  });
+
+  it('is refused without repeating a value that starts like a flag', async () => {
+    const { stderr } = await node.run('set a 2 --if-value -csecret');
+    expect(stderr).toContain('[flag-as-value]');
+    expect(stderr).not.toContain('secret');
   });
 
   it('is not seen in a key that is named like a folder or a pattern', async () => {

@@ -126,10 +126,15 @@ async function deleteFolders(run: Run<typeof flags>, names: readonly string[]): 
   if (names.length === 0) throw usageError('missing argument: -r requires a folder');
   if (run.options.requestId !== undefined && names.length > 1)
     throw usageError('--request-id requires a single folder');
-  for (const name of names) {
-    const { prefix } = resolveTree(run, name, undefined);
-    await deleteSelected(run, { range: { prefix }, matching: {} });
-  }
+  const ranges = names.map((name) => ({ prefix: resolveTree(run, name, undefined).prefix }));
+  // A later name must not be refused after an earlier folder is gone.
+  if (ranges.length > 1 && !run.options.mustExist) await checkRanges(run, ranges);
+  for (const range of ranges) await deleteSelected(run, { range, matching: {} });
+}
+
+function checkRanges(run: Run<typeof flags>, ranges: readonly KeyRange[]): Promise<void> {
+  const operations = ranges.map((range) => ({ type: 'deleteRange', range }) as const);
+  return withClient(run, (client, call) => checkDeletes(run, client, operations, call));
 }
 
 /** Deletes the selected keys and reports the count. */
@@ -142,10 +147,7 @@ async function deleteSelected(run: Run<typeof flags>, selection: Selection): Pro
     : deleteRange(run, range).catch((error: unknown) => deleteInBatches(run, selection, error)));
   const none = deleted === 0 ? emptySelectionError(run, 'delete', selection) : undefined;
   if (mustExist && none) throw none;
-  if (none && !selection.matching.match) {
-    const operations = [{ type: 'deleteRange', range: selection.range }] as const;
-    await withClient(run, (client, call) => checkDeletes(run, client, operations, call));
-  }
+  if (none && !selection.matching.match) await checkRanges(run, [selection.range]);
   const text = `OK ${count(deleted, 'key')} deleted, rev ${revision}`;
   await printDeleted(run, deleted, { text, record: { deleted, rev: revision } });
   if (!none || ifExists || !(none.hint || run.options.recursive)) return;
