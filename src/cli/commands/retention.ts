@@ -206,14 +206,12 @@ async function purge(run: Run<typeof purgeFlags>, key: string | undefined): Prom
   if ((key === undefined) === (prefix === undefined) || (all && prefix)) {
     throw new MokvError('USAGE', 'specify one of a key, --prefix and --all');
   }
-  if (key === undefined)
-    requireAllFlag(run.options, { range: underPrefix(prefix ?? ''), matching: {} });
-  const [range, subject] =
-    key === undefined
-      ? [underPrefix(prefix ?? ''), keysText(prefix ?? '')]
-      : [singleKeyRange(checkKey(key)), quoted(key)];
+  const name = key ?? prefix ?? '';
+  const range = key === undefined ? underPrefix(name) : singleKeyRange(checkKey(key));
+  const subject = key === undefined ? keysText(name) : quoted(name);
+  if (key === undefined) requireAllFlag(run.options, { range, matching: {} });
   requireConfirmable(run, 'purging');
-  await checkName(run, key ?? prefix ?? '', range);
+  await checkName(run, name, range);
   await confirm(
     run,
     `Erase all previous values of ${subject}, and compact the history of all keys up to the last erased value?`,
