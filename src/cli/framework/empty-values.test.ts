@@ -95,6 +95,12 @@ it('checks only markers that would erase a value', async () => {
   expect(await stored()).toBe('m\t\nx\t1\n');
 });
 
+it('creates a marker that its transaction requires to be absent', async () => {
+  const stdin = `compares: [{key: m, exists: false}]\nthen: [${marker}]`;
+  expect(await node.run('txn', { stdin })).toMatchObject({ exit: 0 });
+  expect(await stored()).toBe('m\t\n');
+});
+
 it('names the markers of a transaction if one of them would erase a value', async () => {
   await node.kv.set('m', 'full');
   expect(await node.run('txn', { stdin: `then: [{op: set, key: n}, ${marker}]` })).toMatchObject({

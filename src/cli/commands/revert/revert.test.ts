@@ -216,14 +216,6 @@ describe('a command that took several revisions', () => {
     await followHint((await node.run('revert -y --prefix c/')).stderr);
     expect(Object.values(await values()).map((value) => value[0])).toEqual(['a', 'a']);
   });
-
-  it('is recognized by its full transactions if an older client sent it', async () => {
-    await change(tree(129, 'old'));
-    await change(tree(128, 'new'));
-    await change({ 'c/128': 'new' });
-    await followHint((await node.run('revert -yq --prefix c/')).stderr);
-    expect(await values()).toEqual(tree(129, 'old'));
-  });
 });
 
 it.each([

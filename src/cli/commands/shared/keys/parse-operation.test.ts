@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { isGuarded } from '../../../framework/empty-values.ts';
 import { parseOperation, parseTransaction } from './parse-operation.ts';
 
 describe('an operation', () => {
@@ -101,16 +100,6 @@ describe('a transaction', () => {
       success: [{ type: 'deleteRange', range: { start: 'a', end: 'b' } }],
       failure: [{ type: 'delete', key: 'a' }],
     });
-  });
-
-  it('needs no marker check for a key that it requires to be absent', () => {
-    const then = [{ op: 'set', key: 'a', value: null }];
-    const when = (exists: string) => parseTransaction({ compares: [{ key: 'a', exists }], then });
-    expect(when('false').success).toEqual([{ type: 'set', key: 'a', value: new Uint8Array(0) }]);
-    expect([...when('false').success, ...when('true').success].map(isGuarded)).toEqual([
-      false,
-      true,
-    ]);
   });
 
   it('may be empty', () => {
