@@ -66,7 +66,8 @@ async function txn(run: Run<typeof flags>, file: string | undefined): Promise<vo
   checkSize(transaction);
   const { requestId } = run.options;
   const result = await withClient(run, async (client, call) => {
-    await checkDeletes(run, client, findSuspects(transaction), call);
+    // A retry must get the recorded result, although its keys are gone.
+    if (requestId === undefined) await checkDeletes(run, client, findSuspects(transaction), call);
     return txnUnlessErasing(client, transaction, { ...call, requestId });
   });
   await print(run, transaction, result);

@@ -4,12 +4,13 @@ import type {
   CallOptions,
   Condition,
   RequestOptions,
+  SetOptions,
   SetResult,
   TxnResult,
 } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { hasCode, orFailure } from '../../shared/failures.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { formatKeySamples } from '../../shared/keys/key-samples.ts';
 import { refusal } from '../../shared/safety-checks.ts';
 
@@ -41,13 +42,16 @@ export async function setUnlessErasing(
   const { ifEmpty, condition, requestId } = options;
   if (ifEmpty && condition && (await expectsValue(client, key, condition, call)))
     throw erasedValueError([key]);
-  const guards = Boolean(ifEmpty && !condition);
-  return client
-    .set(key, value, { ...options, ...call, ifEmpty: guards })
-    .catch((error: unknown) => {
-      const isErasing = guards && hasCode(error, 'CONDITION_FAILED');
-      throw isErasing ? erasedValueError([key], requestId !== undefined) : error;
-    });
+  const set = (changed: SetOptions) => client.set(key, value, { ...options, ...call, ...changed });
+  if (!ifEmpty || condition) return set({ ifEmpty: false });
+  let result = await orFailure(set({}), ['CONDITION_FAILED']);
+  // Repeating a blank line or a null erases nothing.
+  if (result instanceof MokvError && value.length > 0 && requestId === undefined) {
+    const repeated = set({ ifEmpty: false, condition: { type: 'value', value } });
+    result = await orFailure(repeated, ['CONDITION_FAILED']);
+  }
+  if (result instanceof MokvError) throw erasedValueError([key], requestId !== undefined);
+  return result;
 }
 
 /** A separate read is safe, because the condition fails the write if the key changes in between. */

@@ -82,7 +82,8 @@ describe('a harmful call', () => {
     async (stdin) => {
       expect(await node.run('set a', { stdin })).toMatchObject({ exit: 2 });
       expect(await stored()).toBe(before);
-      expect(await node.run('set new', { stdin })).toMatchObject({ exit: 0, stderr: '' });
+      for (const _ of ['create', 'repeat'])
+        expect(await node.run('set new', { stdin })).toMatchObject({ exit: 0, stderr: '' });
     },
   );
 
@@ -149,6 +150,13 @@ describe('a harmful call', () => {
     const { stderr } = await node.run('set a 2 --if-value -csecret');
     expect(stderr).toContain('[flag-as-value]');
     expect(stderr).not.toContain('secret');
+  });
+
+  it('is not seen in the retry of a transaction', async () => {
+    await node.kv.set('dns/*', '1');
+    const stdin = 'then: [{op: delete, key: dns/*}]';
+    for (const _ of ['first', 'retry'])
+      expect(await node.run('txn --request-id job', { stdin })).toMatchObject({ exit: 0 });
   });
 
   it('is not seen in a key that is named like a folder or a pattern', async () => {
