@@ -227,7 +227,7 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
 
   it('asks before a probable mistake', async () => {
     const at = await shell();
-    await at.type('set a=1 b=2\r');
+    await at.type('retention set a* --versions 2\r');
     await at.showsAtEnd('Continue? [y/N] ');
     await at.type('n\r');
     await at.showsAtEnd('nothing was changed\nn1*> ');
