@@ -23,7 +23,7 @@ import {
   write,
 } from '../framework/output/output.ts';
 import { checkSafety } from '../framework/safety.ts';
-import { checkDeletes, ifExistsFlag } from './shared/keys/key-operations.ts';
+import { checkDeletes, ifExistsFlag, looksLikeMany } from './shared/keys/key-operations.ts';
 
 const flags = [ifExistsFlag, requestIdFlag, noteFlag];
 
@@ -78,14 +78,11 @@ async function txn(run: Run<typeof flags>, file: string | undefined): Promise<vo
   });
 }
 
-/**
- * Returns the operations whose name is written like a folder or a pattern, unless a comparison treats it as a key. Other
- * names are not checked: a comparison may rule out their branch, or a retry may find them deleted.
- */
+/** Returns the operations whose name is written like a folder or a pattern, unless a comparison treats it as a key. */
 function findSuspects({ compares, success, failure }: AnyTransaction): AnyOperation[] {
   return [...success, ...failure].filter((one) => {
     const name = 'key' in one ? one.key : (one.range.prefix ?? '');
-    return /\/$|\*/.test(name) && !compares.some(({ key }) => key === name);
+    return looksLikeMany(name) && !compares.some(({ key }) => key === name);
   });
 }
 

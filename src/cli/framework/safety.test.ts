@@ -119,7 +119,7 @@ describe('a harmful call', () => {
       'ambiguous-prefix',
     ],
     ['batch', 'set a --if-absent', 'flag-as-value'],
-    ['batch', 'delete tmp', 'folder-as-key'],
+    ['batch', 'delete tmp/', 'folder-as-key'],
     ['batch', '{"op":"delete","key":"tmp/*"}', 'literal-wildcard'],
     ['txn', 'then: [{op: delete, key: a}, {op: delete, key: tmp/}]', 'folder-as-key'],
     ['txn', 'then: [{op: delete_range, prefix: tmp/*}]', 'literal-wildcard'],
@@ -135,7 +135,7 @@ describe('a harmful call', () => {
     ['import - --prefix tmp --include-siblings', '{"key":"a","value":"1"}'],
     ['batch', "set a '--if-absent'\nset b --verbose"],
     ['batch --if-exists', 'delete tmp/'],
-    ['batch', 'delete new\nset new/a 1'],
+    ['batch', 'delete new/\nset new/a 1'],
     ['txn --if-exists', 'then: [{op: delete, key: tmp/}]'],
   ])('is not seen by %s in %j', async (line, stdin) => {
     expect(await node.run(line, { stdin })).toMatchObject({ exit: 0 });

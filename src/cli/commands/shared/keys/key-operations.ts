@@ -34,6 +34,11 @@ export const ifExistsFlag = flag(
 
 type CheckedRun = LocalRun<Partial<{ readonly ifExists: boolean | undefined }>>;
 
+/** `batch` and `txn` check only these names. A lookup for every missing key would make a cleanup four times as slow. */
+export function looksLikeMany(name: string): boolean {
+  return name.endsWith('/') || name.includes('*');
+}
+
 /** Runs one operation of a batch, with the safety checks of its command. */
 export async function runOperation(
   run: CheckedRun,
@@ -46,8 +51,13 @@ export async function runOperation(
       return { type: 'get', ...(await client.get(operation.key, call)) };
     case 'set':
       return { type: 'set', ...(await setUnlessErasing(client, operation, call)) };
-    case 'delete':
-      return { type: 'delete', ...(await runDelete(run, client, operation, call)) };
+    case 'delete': {
+      const { type, key, ...options } = operation;
+      const deletion = looksLikeMany(key)
+        ? runDelete(run, client, operation, call)
+        : client.delete(key, { ...options, ...call });
+      return { type, ...(await deletion) };
+    }
     case 'increment': {
       const { key, by, requestId } = operation;
       return { type: 'set', ...(await client.increment(key, by, { ...call, requestId })) };
