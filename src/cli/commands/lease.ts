@@ -76,7 +76,6 @@ export const command: GroupDeclaration = {
       arguments: [leaseArgument],
       flags: keepAliveFlags,
       schema: grantSchema,
-      traits: { isFollowing: true },
       action: keepAlive,
     }),
     revoke: defineCommand({

@@ -67,7 +67,7 @@ export const command = defineCommand({
     'Without a terminal, prints one line per interval, as with -b. In the dashboard,\npress ? for help.',
   flags,
   schema: dashboardSchema,
-  traits: { isFollowing: true },
+  traits: ({ once }) => ({ isFollowing: !once }),
   action: runTop,
 });
 
