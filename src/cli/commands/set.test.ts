@@ -31,6 +31,14 @@ it('an empty pipe is accepted as the value of a new key', async () => {
   expect(cluster.store.applied).toEqual(['set a ', 'set b ', 'set c=d ', 'set e=f g']);
 });
 
+it('an empty pipe erases no value on a mökv server, which ignores conditions', async () => {
+  cluster.setKeys({ a: '1' });
+  cluster.server.isMoekv = true;
+  expect(await cluster.run('set a', { stdin: '' })).toMatchObject({ exit: 2 });
+  expect((await cluster.run('get a')).stdout).toBe('1');
+  expect(await cluster.run('set b', { stdin: '' })).toMatchObject({ exit: 0 });
+});
+
 it('a REPL command reports a missing value if stdin was already consumed', async () => {
   expect(await cluster.run(['repl', '-c', 'set a; set b'], { stdin: '1' })).toMatchObject({
     exit: 2,

@@ -44,6 +44,12 @@ export async function setUnlessErasing(
     throw erasedValueError([key]);
   const set = (changed: SetOptions) => client.set(key, value, { ...options, ...call, ...changed });
   if (!ifEmpty || condition) return set({ ifEmpty: false });
+  // Go mökv ignores conditions, so read first unless a cluster ID rules it out.
+  if (client.clusterId === undefined && requestId === undefined) {
+    const item = await orFailure(client.get(key, call), ['NOT_FOUND', 'PERMISSION_DENIED']);
+    if (!(item instanceof MokvError) && item.value.length > 0 && Buffer.compare(item.value, value))
+      throw erasedValueError([key]);
+  }
   let result = await orFailure(set({}), ['CONDITION_FAILED']);
   // Repeating a blank line or a null erases nothing.
   if (result instanceof MokvError && value.length > 0 && requestId === undefined) {
