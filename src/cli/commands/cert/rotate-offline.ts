@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import {
   authorityPaths,
   type Rotation,
@@ -89,7 +88,7 @@ export async function cancelOffline(run: RotateRun, directory: string): Promise<
 /** Detects the former CA directory of a cluster whose members have since taken over the CA. */
 export async function checkSeparateRotation(run: RotateRun, directory: string): Promise<void> {
   const status = await orFailure(readManagedRotation(run, directory));
-  if (status === undefined || status instanceof MokvError) return;
+  if (status instanceof MokvError) return;
   const trusted = await readCertificates(authorityPaths(directory).certificate);
   if (!trusted.some(({ fingerprint256 }) => fingerprint256 === status.signerFingerprint)) return;
   throw refusal({
@@ -99,10 +98,8 @@ export async function checkSeparateRotation(run: RotateRun, directory: string): 
   });
 }
 
-/** Only a managed node answers. Resolves with undefined if no cluster is selected. */
+/** Only a managed node answers. */
 async function readManagedRotation(run: RotateRun, directory: string) {
-  const { endpoints } = await resolveConnection(run.environment, run.options);
-  if (endpoints.source === 'default') return undefined;
   return withClient(await withDefaultIdentity(run, directory), ({ access }, call) =>
     access.getRotation({
       ...call,
