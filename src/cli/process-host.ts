@@ -95,12 +95,11 @@ function handleOutputErrors(
   { traits }: ParsedCommand,
   interruption: AbortController,
 ): void {
-  const { onClosedPipe = stopsWhenUnread(traits) ? stop : discardOutput } = traits;
-  // After Ctrl-C, which also terminates the reader, the reader may not have read enough.
-  function stop(): void {
-    exitProcess(signal.aborted ? exitCodeOfSignal(signal.reason) : 0);
-  }
-  function discardOutput(): void {
+  const { onClosedPipe = stopOrDiscard } = traits;
+  function stopOrDiscard(): void {
+    // Ctrl-C also terminates the reader, which then has not read enough.
+    if (signal.aborted) exitProcess(exitCodeOfSignal(signal.reason));
+    if (stopsWhenUnread(traits)) exitProcess(0);
     stdout.write = () => true;
     stdout.emit('drain');
   }
