@@ -51,6 +51,10 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   ],
 
   // Trees
+  'ambiguous-list': [
+    'Merging and replacing a [list](../using/trees.md#lists) differ, in `apply`, `copy -r`, `rename -r` or the prefixes of `run`',
+    listFlags,
+  ],
   'wrong-list-item': [
     '`apply` gives a [list item](../using/trees.md#lists) the fields of another item',
     listFlags,

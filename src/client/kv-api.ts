@@ -1,4 +1,5 @@
 import type { MokvError } from '../shared/errors.ts';
+import type { ValueType } from '../shared/keys/value-type.ts';
 import type { HostPort } from '../shared/net/host-port.ts';
 import type { ClientState } from './routing/client-state.ts';
 
@@ -62,6 +63,8 @@ export interface Item {
    */
   readonly rawKey?: Uint8Array;
   readonly value: Uint8Array;
+  /** Recorded by `mokv apply` if the value alone would be misread. A write without it removes it. */
+  readonly valueType?: ValueType;
   /** The full size of the value. Only set if `valueBytesMax` truncated it. */
   readonly valueBytes?: number;
   readonly createRevision: number;
@@ -123,6 +126,8 @@ export interface WriteOptions<Value = Uint8Array> extends RequestOptions, NoteOp
 export interface SetOptions<Value = Uint8Array> extends WriteOptions<Value> {
   /** Expires the key after this many milliseconds. */
   readonly ttlMs?: number | undefined;
+  /** See `Item`. Ignored before cluster version 15. */
+  readonly valueType?: ValueType | undefined;
   /** Preserves an existing key's TTL and lease. */
   readonly keepTtl?: boolean | undefined;
   /** Attaches the key to this lease, so that they expire together. */
@@ -407,6 +412,7 @@ export interface GrantedLease {
 export interface ImportedItem<Value = Uint8Array> {
   readonly key: string;
   readonly value: Value;
+  readonly valueType?: ValueType | undefined;
   readonly ttlMs?: number | undefined;
 }
 

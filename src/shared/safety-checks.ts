@@ -24,6 +24,7 @@ export const safetyChecks = {
   'shell-operator': 'refuse',
 
   // Trees
+  'ambiguous-list': 'refuse',
   'wrong-list-item': 'refuse',
   'inherited-fields': 'refuse',
   'list-leftovers': 'refuse',

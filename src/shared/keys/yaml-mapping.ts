@@ -1,3 +1,5 @@
+import type { ValueType } from './value-type.ts';
+
 /** Splits a key at its slashes, except within a Kubernetes label or annotation such as `app.kubernetes.io/name`. */
 export function toYamlPath(name: string): string[] {
   const segments = name.split('/');
@@ -8,6 +10,22 @@ export function toYamlPath(name: string): string[] {
       /(labels|annotations|selector)$/i.test(segments.at(-3) ?? ''));
   if (!isLabel || !/^[A-Za-z]/.test(segments.at(-1) ?? '')) return segments;
   return [...segments.slice(0, -2), segments.slice(-2).join('/')];
+}
+
+/** Returns the type to record for a scalar of a file, or undefined if both guesses below are right. */
+export function scalarType(text: string, isLiteral: boolean): ValueType | undefined {
+  if (isLiteral) return isExportedBare(text) ? undefined : 'literal';
+  return isExportedTyped(text) ? 'string' : undefined;
+}
+
+/** Returns what a value means in a template. A number that a parser would rewrite, such as 1.10, stays a string. */
+export function parseScalar(text: string, type?: ValueType): string | number | boolean | null {
+  if (type === undefined) return isExportedTyped(text) ? JSON.parse(text) : text;
+  if (type !== 'literal') return text;
+  if (/^(true|True|TRUE|false|False|FALSE|)$/.test(text))
+    return JSON.parse(text.toLowerCase() || 'null');
+  const number = Number(text);
+  return `${number}` === text && Math.abs(number) <= Number.MAX_SAFE_INTEGER ? number : text;
 }
 
 /**

@@ -1,10 +1,10 @@
 import type { Item } from '../../client/kv-api.ts';
 import { byteStringOf } from '../../shared/keys/byte-string.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import { enclosingLists } from '../../shared/keys/lists.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { isFolderKey } from '../formats/empty-keys.ts';
 import { compareItems, type Fields } from './item-identity.ts';
-import { enclosingLists } from './list-items.ts';
 import type { Values } from './plan.ts';
 
 const hint = 'add --merge-lists to keep these keys, or --replace-lists to delete them';

@@ -3,13 +3,13 @@ import type { Item, RestrictionListener } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import { enclosingLists, findLists } from '../../shared/keys/lists.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { noteKeys, type TreeContext } from '../context.ts';
 import { readAllItems, withoutLeased } from '../read-items.ts';
 import { checkLists } from './list-checks.ts';
-import { enclosingLists, inferLists } from './list-items.ts';
 import { expiredKeyError } from './move-key.ts';
 import {
   changesValue,
@@ -133,7 +133,10 @@ export async function planCopy(
       ttl ? localExpiryOf(item, readAtMs) : undefined,
     ]),
   );
-  const lists = inferLists(prune || mergeLists ? [] : desired.keys(), target.prefix);
+  const lists = findLists(
+    prune || mergeLists ? [] : desired.keys().map((key) => ({ key })),
+    target.prefix,
+  );
   const present = await readTarget(context, target.prefix, desired, prune ? 'prune' : lists);
   const writes = planWrites(desired, present, expiries);
   checkOverwrites(writes, overwrite);

@@ -2,6 +2,7 @@ import { underPrefix } from '../../client/keys/key-range.ts';
 import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import { enclosingLists } from '../../shared/keys/lists.ts';
 import { byVariableName, variableName } from '../../shared/keys/variable-names.ts';
 import { type Risk, refusal } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -10,7 +11,6 @@ import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
 import type { FileContent } from '../formats/file-content.ts';
 import { isPermanent, readItems } from '../read-items.ts';
 import { checkLists } from './list-checks.ts';
-import { enclosingLists } from './list-items.ts';
 import {
   changesValue,
   hasEffect,

@@ -1,9 +1,9 @@
 import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
+import { enclosingLists, findLists } from '../../shared/keys/lists.ts';
 import type { TreeContext } from '../context.ts';
 import { readItems } from '../read-items.ts';
-import { enclosingLists, inferLists } from './list-items.ts';
 import type { Values } from './plan.ts';
 import { type Span, scanSpans } from './scan-keys.ts';
 
@@ -59,7 +59,10 @@ export async function findFormerLists(
       enclosingLists(key, candidates).filter((list) => /^0(\/|\]|$)/.test(key.slice(list.length))),
     ),
   );
-  const lists = inferLists((await scanReadable(context, [...found].map(spanOfList))).keys, '');
+  const lists = findLists(
+    (await scanReadable(context, [...found].map(spanOfList))).keys.map((key) => ({ key })),
+    '',
+  );
   return [...found].filter((list) => lists.has(list));
 }
 
