@@ -17,6 +17,7 @@ import {
   mustBe,
 } from '../shared/formats/check-fields.ts';
 import { parseCounter } from '../shared/keys/counter.ts';
+import { valueTypes } from '../shared/keys/value-type.ts';
 import { ownValue } from '../shared/own-value.ts';
 import { isOtherSpelling } from '../shared/text/nearest-name.ts';
 import { quoted } from '../shared/text/quoted.ts';
@@ -149,6 +150,7 @@ const watchChecks: ChecksOf<WatchOptions> = {
   previous: isBoolean,
   progressIntervalMs: isDuration,
 };
+export const isValueType = isOneOf(...valueTypes);
 const noteChecks = { note: isText, changeset: isText };
 const importChecks: ChecksOf<ImportOptions> = {
   ifAbsent: isBoolean,
@@ -163,6 +165,7 @@ const deleteChecks = { ...keyWriteChecks, returnPrevious: isBoolean };
 const setChecks: ChecksOf<Omit<SetOptions, keyof CallOptions>> = {
   ...deleteChecks,
   ttlMs: isDuration,
+  valueType: isValueType,
   keepTtl: isBoolean,
   ifEmpty: isBoolean,
   leaseId: isWholeNumber,

@@ -3,6 +3,7 @@
 export type { MemberState } from '../shared/cluster/member-state.ts';
 export { type ErrorCode, MokvError } from '../shared/errors.ts';
 export { escapePattern } from '../shared/keys/key-pattern.ts';
+export type { ValueType } from '../shared/keys/value-type.ts';
 export type { HostPort } from '../shared/net/host-port.ts';
 export type { PastTime } from '../shared/time/past-time.ts';
 export type { AccessClient, SubjectChange } from './administration/access-client.ts';

@@ -1,6 +1,7 @@
 import { keysService } from '../api/services.ts';
 import { serialQueue } from '../shared/async/serial-queue.ts';
 import { MokvError } from '../shared/errors.ts';
+import { orFailure } from '../shared/failures.ts';
 import { isMilliseconds, isWholeNumber, knownFields } from '../shared/formats/check-fields.ts';
 import type { HostPort } from '../shared/net/host-port.ts';
 import type { PastTime } from '../shared/time/past-time.ts';
@@ -191,6 +192,18 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     return clientCall({ method: 'newChangeset' }, options, async (call) => {
       const { id } = await this.#calls.unary(keysService.newChangeset, {}, callKinds.query, call);
       return id;
+    });
+  }
+
+  /**
+   * Whether the cluster stores the `valueType` of a write. False for a caller without any permission.
+   * @internal
+   */
+  recordsValueTypes(options: CallOptions = {}): Promise<boolean> {
+    return clientCall({ method: 'newChangeset' }, options, async (call) => {
+      const asked = this.#calls.unary(keysService.newChangeset, {}, callKinds.query, call);
+      const response = await orFailure(asked, ['UNIMPLEMENTED', 'PERMISSION_DENIED']);
+      return !(response instanceof MokvError) && response.recordsValueTypes;
     });
   }
 

@@ -209,6 +209,28 @@ export namespace api {
         static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): api.Author;
     }
 
+    /** ValueType enum. */
+    enum ValueType {
+
+        /** VALUE_TYPE_NONE value */
+        VALUE_TYPE_NONE = 0,
+
+        /** VALUE_TYPE_STRING value */
+        VALUE_TYPE_STRING = 1,
+
+        /** VALUE_TYPE_LITERAL value */
+        VALUE_TYPE_LITERAL = 2,
+
+        /** VALUE_TYPE_BINARY value */
+        VALUE_TYPE_BINARY = 3,
+
+        /** VALUE_TYPE_LIST value */
+        VALUE_TYPE_LIST = 4,
+
+        /** VALUE_TYPE_MAP value */
+        VALUE_TYPE_MAP = 5
+    }
+
     /** Properties of an Item. */
     interface IItem {
 
@@ -244,6 +266,9 @@ export namespace api {
 
         /** Item author */
         author?: (api.IAuthor|null);
+
+        /** Item valueType */
+        valueType?: (api.ValueType|null);
     }
 
     /** Represents an Item. */
@@ -287,6 +312,9 @@ export namespace api {
 
         /** Item author. */
         author?: (api.IAuthor|null);
+
+        /** Item valueType. */
+        valueType: api.ValueType;
 
         /**
          * Creates a new Item instance using the specified properties.
@@ -464,6 +492,9 @@ export namespace api {
         /** GetResponse author */
         author?: (api.IAuthor|null);
 
+        /** GetResponse valueType */
+        valueType?: (api.ValueType|null);
+
         /** GetResponse ageMs */
         ageMs?: (number|null);
 
@@ -506,6 +537,9 @@ export namespace api {
 
         /** GetResponse author. */
         author?: (api.IAuthor|null);
+
+        /** GetResponse valueType. */
+        valueType: api.ValueType;
 
         /** GetResponse ageMs. */
         ageMs?: (number|null);
@@ -571,6 +605,9 @@ export namespace api {
 
         /** SetRequest changeset */
         changeset?: (string|null);
+
+        /** SetRequest valueType */
+        valueType?: (api.ValueType|null);
     }
 
     /** Represents a SetRequest. */
@@ -611,6 +648,9 @@ export namespace api {
 
         /** SetRequest changeset. */
         changeset: string;
+
+        /** SetRequest valueType. */
+        valueType: api.ValueType;
 
         /**
          * Creates a new SetRequest instance using the specified properties.
@@ -2472,6 +2512,9 @@ export namespace mokv {
 
             /** ImportedItem ttlMs */
             ttlMs?: (number|null);
+
+            /** ImportedItem valueType */
+            valueType?: (api.ValueType|null);
         }
 
         /** Represents an ImportedItem. */
@@ -2491,6 +2534,9 @@ export namespace mokv {
 
             /** ImportedItem ttlMs. */
             ttlMs: number;
+
+            /** ImportedItem valueType. */
+            valueType: api.ValueType;
 
             /**
              * Creates a new ImportedItem instance using the specified properties.
@@ -3629,6 +3675,9 @@ export namespace mokv {
 
             /** NewChangesetResponse id */
             id?: (string|null);
+
+            /** NewChangesetResponse recordsValueTypes */
+            recordsValueTypes?: (boolean|null);
         }
 
         /** Represents a NewChangesetResponse. */
@@ -3642,6 +3691,9 @@ export namespace mokv {
 
             /** NewChangesetResponse id. */
             id: string;
+
+            /** NewChangesetResponse recordsValueTypes. */
+            recordsValueTypes: boolean;
 
             /**
              * Creates a new NewChangesetResponse instance using the specified properties.
@@ -13505,6 +13557,9 @@ export namespace mokv {
 
             /** SetCommand increment */
             increment?: (string|null);
+
+            /** SetCommand valueType */
+            valueType?: (number|null);
         }
 
         /** Represents a SetCommand. */
@@ -13548,6 +13603,9 @@ export namespace mokv {
 
             /** SetCommand increment. */
             increment: string;
+
+            /** SetCommand valueType. */
+            valueType: number;
 
             /**
              * Creates a new SetCommand instance using the specified properties.

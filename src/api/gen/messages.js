@@ -569,6 +569,28 @@ export const api = $root.api = (() => {
         return Author;
     })();
 
+    /**
+     * ValueType enum.
+     * @name api.ValueType
+     * @enum {number}
+     * @property {number} VALUE_TYPE_NONE=0 VALUE_TYPE_NONE value
+     * @property {number} VALUE_TYPE_STRING=1 VALUE_TYPE_STRING value
+     * @property {number} VALUE_TYPE_LITERAL=2 VALUE_TYPE_LITERAL value
+     * @property {number} VALUE_TYPE_BINARY=3 VALUE_TYPE_BINARY value
+     * @property {number} VALUE_TYPE_LIST=4 VALUE_TYPE_LIST value
+     * @property {number} VALUE_TYPE_MAP=5 VALUE_TYPE_MAP value
+     */
+    api.ValueType = (function() {
+        const valuesById = $Object.create(null), values = $Object.create(valuesById);
+        values[valuesById[0] = "VALUE_TYPE_NONE"] = 0;
+        values[valuesById[1] = "VALUE_TYPE_STRING"] = 1;
+        values[valuesById[2] = "VALUE_TYPE_LITERAL"] = 2;
+        values[valuesById[3] = "VALUE_TYPE_BINARY"] = 3;
+        values[valuesById[4] = "VALUE_TYPE_LIST"] = 4;
+        values[valuesById[5] = "VALUE_TYPE_MAP"] = 5;
+        return values;
+    })();
+
     api.Item = (function() {
 
         /**
@@ -586,6 +608,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [remainingMs] Item remainingMs
          * @property {number|null} [valueBytes] Item valueBytes
          * @property {api.IAuthor|null} [author] Item author
+         * @property {api.ValueType|null} [valueType] Item valueType
          */
 
         /**
@@ -690,6 +713,14 @@ export const api = $root.api = (() => {
          */
         Item.prototype.author = null;
 
+        /**
+         * Item valueType.
+         * @member {api.ValueType} valueType
+         * @memberof api.Item
+         * @instance
+         */
+        Item.prototype.valueType = 0;
+
         // OneOf field names bound to virtual getters and setters
         let $oneOfFields;
 
@@ -767,6 +798,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.valueBytes);
             if (message.author != null && $Object.hasOwnProperty.call(message, "author"))
                 $root.api.Author.encode(message.author, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+            if (message.valueType != null && $Object.hasOwnProperty.call(message, "valueType"))
+                writer.uint32(/* id 12, wireType 0 =*/96).int32(message.valueType);
             return writer;
         };
 
@@ -788,7 +821,7 @@ export const api = $root.api = (() => {
                 _depth = 0;
             if (_depth > $Reader.recursionLimit)
                 throw $Error("max depth exceeded");
-            let end, message;
+            let end, message, value;
             if (length === $undefined)
                 end = reader.len;
             else {
@@ -871,6 +904,12 @@ export const api = $root.api = (() => {
                         if (wireType !== 2)
                             break;
                         message.author = $root.api.Author.decode(reader, reader.size(), $undefined, _depth + 1, message.author);
+                        continue;
+                    }
+                case 12: {
+                        if (wireType !== 0)
+                            break;
+                        message.valueType = reader.int32();
                         continue;
                     }
                 }
@@ -1235,6 +1274,7 @@ export const api = $root.api = (() => {
          * @property {number|null} [leaseId] GetResponse leaseId
          * @property {number|null} [remainingMs] GetResponse remainingMs
          * @property {api.IAuthor|null} [author] GetResponse author
+         * @property {api.ValueType|null} [valueType] GetResponse valueType
          * @property {number|null} [ageMs] GetResponse ageMs
          * @property {number|null} [revision] GetResponse revision
          */
@@ -1326,6 +1366,14 @@ export const api = $root.api = (() => {
         GetResponse.prototype.author = null;
 
         /**
+         * GetResponse valueType.
+         * @member {api.ValueType} valueType
+         * @memberof api.GetResponse
+         * @instance
+         */
+        GetResponse.prototype.valueType = 0;
+
+        /**
          * GetResponse ageMs.
          * @member {number|null|undefined} ageMs
          * @memberof api.GetResponse
@@ -1408,6 +1456,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 21, wireType 0 =*/168).uint64(message.remainingMs);
             if (message.author != null && $Object.hasOwnProperty.call(message, "author"))
                 $root.api.Author.encode(message.author, writer.uint32(/* id 22, wireType 2 =*/178).fork(), _depth + 1).ldelim();
+            if (message.valueType != null && $Object.hasOwnProperty.call(message, "valueType"))
+                writer.uint32(/* id 23, wireType 0 =*/184).int32(message.valueType);
             if (message.ageMs != null && $Object.hasOwnProperty.call(message, "ageMs"))
                 writer.uint32(/* id 48, wireType 0 =*/384).uint64(message.ageMs);
             if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
@@ -1433,7 +1483,7 @@ export const api = $root.api = (() => {
                 _depth = 0;
             if (_depth > $Reader.recursionLimit)
                 throw $Error("max depth exceeded");
-            let end, message;
+            let end, message, value;
             if (length === $undefined)
                 end = reader.len;
             else {
@@ -1506,6 +1556,12 @@ export const api = $root.api = (() => {
                         message.author = $root.api.Author.decode(reader, reader.size(), $undefined, _depth + 1, message.author);
                         continue;
                     }
+                case 23: {
+                        if (wireType !== 0)
+                            break;
+                        message.valueType = reader.int32();
+                        continue;
+                    }
                 case 48: {
                         if (wireType !== 0)
                             break;
@@ -1550,6 +1606,7 @@ export const api = $root.api = (() => {
          * @property {api.IRequestId|null} [requestId] SetRequest requestId
          * @property {string|null} [note] SetRequest note
          * @property {string|null} [changeset] SetRequest changeset
+         * @property {api.ValueType|null} [valueType] SetRequest valueType
          */
 
         /**
@@ -1647,6 +1704,14 @@ export const api = $root.api = (() => {
         SetRequest.prototype.changeset = "";
 
         /**
+         * SetRequest valueType.
+         * @member {api.ValueType} valueType
+         * @memberof api.SetRequest
+         * @instance
+         */
+        SetRequest.prototype.valueType = 0;
+
+        /**
          * Creates a new SetRequest instance using the specified properties.
          * @function create
          * @memberof api.SetRequest
@@ -1694,6 +1759,8 @@ export const api = $root.api = (() => {
                 writer.uint32(/* id 22, wireType 2 =*/178).string(message.note);
             if (message.changeset != null && $Object.hasOwnProperty.call(message, "changeset"))
                 writer.uint32(/* id 23, wireType 2 =*/186).string(message.changeset);
+            if (message.valueType != null && $Object.hasOwnProperty.call(message, "valueType"))
+                writer.uint32(/* id 24, wireType 0 =*/192).int32(message.valueType);
             return writer;
         };
 
@@ -1715,7 +1782,7 @@ export const api = $root.api = (() => {
                 _depth = 0;
             if (_depth > $Reader.recursionLimit)
                 throw $Error("max depth exceeded");
-            let end, message;
+            let end, message, value;
             if (length === $undefined)
                 end = reader.len;
             else {
@@ -1792,6 +1859,12 @@ export const api = $root.api = (() => {
                         if (wireType !== 2)
                             break;
                         message.changeset = reader.stringVerify();
+                        continue;
+                    }
+                case 24: {
+                        if (wireType !== 0)
+                            break;
+                        message.valueType = reader.int32();
                         continue;
                     }
                 }
@@ -6953,6 +7026,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [key] ImportedItem key
              * @property {Uint8Array|null} [value] ImportedItem value
              * @property {number|null} [ttlMs] ImportedItem ttlMs
+             * @property {api.ValueType|null} [valueType] ImportedItem valueType
              */
 
             /**
@@ -6994,6 +7068,14 @@ export const mokv = $root.mokv = (() => {
             ImportedItem.prototype.ttlMs = 0;
 
             /**
+             * ImportedItem valueType.
+             * @member {api.ValueType} valueType
+             * @memberof mokv.v1.ImportedItem
+             * @instance
+             */
+            ImportedItem.prototype.valueType = 0;
+
+            /**
              * Creates a new ImportedItem instance using the specified properties.
              * @function create
              * @memberof mokv.v1.ImportedItem
@@ -7027,6 +7109,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
                 if (message.ttlMs != null && $Object.hasOwnProperty.call(message, "ttlMs"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.ttlMs);
+                if (message.valueType != null && $Object.hasOwnProperty.call(message, "valueType"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).int32(message.valueType);
                 return writer;
             };
 
@@ -7048,7 +7132,7 @@ export const mokv = $root.mokv = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -7083,6 +7167,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.ttlMs = reader.uint64();
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.valueType = reader.int32();
                             continue;
                         }
                     }
@@ -10134,6 +10224,7 @@ export const mokv = $root.mokv = (() => {
              * @memberof mokv.v1
              * @interface INewChangesetResponse
              * @property {string|null} [id] NewChangesetResponse id
+             * @property {boolean|null} [recordsValueTypes] NewChangesetResponse recordsValueTypes
              */
 
             /**
@@ -10157,6 +10248,14 @@ export const mokv = $root.mokv = (() => {
              * @instance
              */
             NewChangesetResponse.prototype.id = "";
+
+            /**
+             * NewChangesetResponse recordsValueTypes.
+             * @member {boolean} recordsValueTypes
+             * @memberof mokv.v1.NewChangesetResponse
+             * @instance
+             */
+            NewChangesetResponse.prototype.recordsValueTypes = false;
 
             /**
              * Creates a new NewChangesetResponse instance using the specified properties.
@@ -10188,6 +10287,8 @@ export const mokv = $root.mokv = (() => {
                     throw $Error("max depth exceeded");
                 if (message.id != null && $Object.hasOwnProperty.call(message, "id"))
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.recordsValueTypes != null && $Object.hasOwnProperty.call(message, "recordsValueTypes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.recordsValueTypes);
                 return writer;
             };
 
@@ -10232,6 +10333,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.id = reader.stringVerify();
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.recordsValueTypes = reader.bool();
                             continue;
                         }
                     }
@@ -37905,6 +38012,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [keepValue] SetCommand keepValue
              * @property {boolean|null} [mustExist] SetCommand mustExist
              * @property {string|null} [increment] SetCommand increment
+             * @property {number|null} [valueType] SetCommand valueType
              */
 
             /**
@@ -38010,6 +38118,14 @@ export const mokv = $root.mokv = (() => {
             SetCommand.prototype.increment = "";
 
             /**
+             * SetCommand valueType.
+             * @member {number} valueType
+             * @memberof mokv.v1.SetCommand
+             * @instance
+             */
+            SetCommand.prototype.valueType = 0;
+
+            /**
              * Creates a new SetCommand instance using the specified properties.
              * @function create
              * @memberof mokv.v1.SetCommand
@@ -38059,6 +38175,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.mustExist);
                 if (message.increment != null && $Object.hasOwnProperty.call(message, "increment"))
                     writer.uint32(/* id 11, wireType 2 =*/90).string(message.increment);
+                if (message.valueType != null && $Object.hasOwnProperty.call(message, "valueType"))
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.valueType);
                 return writer;
             };
 
@@ -38163,6 +38281,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.increment = reader.stringVerify();
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            message.valueType = reader.uint32();
                             continue;
                         }
                     }

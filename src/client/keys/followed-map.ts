@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
 import type { ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
 import { timeoutHint } from '../routing/call-errors.ts';
 import type { ClientState } from '../routing/client-state.ts';
@@ -201,7 +202,7 @@ export class FollowedMap<Value>
   #applyOne(key: string, item: Item | undefined): (() => void) | undefined {
     const name = key.slice(this.#prefix.length);
     const old = this.#values.get(name);
-    if (item === undefined) {
+    if (item === undefined || isMarker(item)) {
       this.#revisions.delete(name);
       return this.#values.delete(name)
         ? () => this.emit('change', name, undefined, old)

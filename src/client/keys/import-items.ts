@@ -5,7 +5,14 @@ import { LinkedAbortController, race } from '../../shared/async/abort.ts';
 import { partialImportError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { knownFields, mustBe } from '../../shared/formats/check-fields.ts';
-import { checkKey, isDuration, toValueBytes, toWireNumber } from '../check-arguments.ts';
+import { typeNumberOf } from '../../shared/keys/value-type.ts';
+import {
+  checkKey,
+  isDuration,
+  isValueType,
+  toValueBytes,
+  toWireNumber,
+} from '../check-arguments.ts';
 import {
   deadlineOf,
   streamTimeoutMs,
@@ -28,7 +35,7 @@ const limits = {
   partBytesMax: 512 * 1024,
 } as const;
 
-const optionalFields = { ttlMs: isDuration };
+const optionalFields = { ttlMs: isDuration, valueType: isValueType };
 
 type Items = AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>;
 
@@ -152,10 +159,15 @@ async function* splitIntoParts(
   for await (const item of items) {
     if (finished.aborted) break;
     const { key } = item;
-    const { ttlMs } = knownFields('an item', item, optionalFields);
+    const { ttlMs, valueType } = knownFields('an item', item, optionalFields);
     checkKey(key);
     const value = toValueBytes(item.value);
-    part.push({ key, value, ...(ttlMs === undefined ? {} : { ttlMs: toWireNumber(ttlMs) }) });
+    part.push({
+      key,
+      value,
+      ...(valueType && { valueType: typeNumberOf(valueType) }),
+      ...(ttlMs === undefined ? {} : { ttlMs: toWireNumber(ttlMs) }),
+    });
     bytes += key.length + value.byteLength;
     if (part.length < limits.partItemsMax && bytes < limits.partBytesMax) continue;
     yield part;

@@ -1,6 +1,7 @@
 import { api, mokv } from '../../api/gen/messages.js';
 import { errorFromFailure } from '../../api/status.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { typeNameOf, typeNumberOf } from '../../shared/keys/value-type.ts';
 import { toValueBytes, toWireNumber } from '../check-arguments.ts';
 import type {
   AnyOperation,
@@ -66,9 +67,10 @@ export function getRequest(key: string, options: ReadOptions): api.IGetRequest {
 export function setRequest(
   key: string,
   value: Bytes,
-  { condition, ifEmpty, ttlMs, keepTtl, leaseId, returnPrevious }: SetOptions<Bytes>,
+  { valueType, condition, ifEmpty, ttlMs, keepTtl, leaseId, returnPrevious }: SetOptions<Bytes>,
 ): api.ISetRequest {
   const request: api.ISetRequest = { key, value: toValueBytes(value) };
+  if (valueType) request.valueType = typeNumberOf(valueType);
   if (condition) request.condition = conditionMessage(condition);
   if (ifEmpty) {
     if (condition) throw new MokvError('USAGE', 'ifEmpty cannot be combined with a condition');
@@ -208,6 +210,7 @@ function conditionMessage(condition: Condition<Bytes>): api.ICondition {
 const noBytes = new Uint8Array(0);
 
 export function toItem(item: api.IItem): Item {
+  const valueType = typeNameOf(item.valueType);
   return {
     key: item.key ?? '',
     value: item.value ?? noBytes,
@@ -217,6 +220,7 @@ export function toItem(item: api.IItem): Item {
     expiresAtMs: item.expiresAtMs ?? undefined,
     remainingMs: remainingTtl(item),
     leaseId: item.leaseId ?? 0,
+    ...(valueType && { valueType }),
     ...(item.rawKey && { rawKey: item.rawKey }),
     ...(item.valueBytes && { valueBytes: item.valueBytes }),
     ...(item.author && { author: toAuthor(item.author) }),

@@ -4,6 +4,7 @@ import type { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
 import { escapePattern } from '../../shared/keys/key-pattern.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
 import { checkKey, toValueBytes, validateOptions, validateRange } from '../check-arguments.ts';
 import { withSharedDeadline } from '../connection/call-limits.ts';
 import type {
@@ -59,7 +60,7 @@ export class KvView<Value> {
   /** Reads a value. Resolves with undefined if the key does not exist. */
   async get(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
     const item = await this.#client.find(this.#fullKey(key), options);
-    return item && this.#codec.decode(item.value, item.key);
+    return this.#decode(item);
   }
 
   async set(key: string, value: Value, options: SetOptions<Bytes> = {}): Promise<SetResult> {
@@ -125,7 +126,7 @@ export class KvView<Value> {
     const options = withSharedDeadline(given);
     const attempt = async (): Promise<{ value: Next; conflict: MokvError | undefined }> => {
       const item = await this.#client.find(this.#fullKey(key), options);
-      const value = await change(item && this.#codec.decode(item.value, item.key));
+      const value = await change(this.#decode(item));
       if (value === undefined) return { value, conflict: undefined };
       return { value, conflict: await this.#replace(key, item, { value, options }) };
     };
@@ -154,6 +155,10 @@ export class KvView<Value> {
     return FollowedMap.start(this.#client, this.prefix, this.#codec, checked);
   }
 
+  #decode(item: Item | undefined): Value | undefined {
+    return item && !isMarker(item) ? this.#codec.decode(item.value, item.key) : undefined;
+  }
+
   /** Prepends the prefix. Rejects undefined, which would otherwise become the key "undefined". */
   #fullKey(key: string | undefined): string {
     checkKey(key);
@@ -172,7 +177,8 @@ export class KvView<Value> {
     const { options } = next;
     const bytes = toValueBytes(this.#codec.encode(next.value));
     const keepTtl = options.ttlMs === undefined && options.leaseId === undefined;
-    if (keepTtl && old && Buffer.compare(bytes, old.value) === 0) return undefined;
+    if (keepTtl && old && !isMarker(old) && Buffer.compare(bytes, old.value) === 0)
+      return undefined;
     const condition: Condition = old
       ? { type: 'revision', revision: old.modRevision }
       : { type: 'absent' };
@@ -195,7 +201,7 @@ export class KvView<Value> {
     const match =
       typeof given.match === 'string' ? escapePattern(this.prefix) + given.match : given.match;
     for await (const entry of this.#client.rangeAll(range, { ...given, match })) {
-      if (entry.type !== 'item' || entry.rawKey) continue;
+      if (entry.type !== 'item' || entry.rawKey || isMarker(entry)) continue;
       yield [entry.key.slice(this.prefix.length), this.#codec.decode(entry.value, entry.key)];
     }
   }

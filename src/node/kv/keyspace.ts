@@ -7,13 +7,15 @@ import { type EventPart, Events, mergeEvents } from './history/events.ts';
 import type { RevisionChange } from './history/history.ts';
 import type { KeyRange } from './key-range.ts';
 import { type Lease, Leases } from './leases.ts';
-import type { Stamp } from './stamp.ts';
+import { addValueType, type Stamp, valueTypeOf } from './stamp.ts';
 import type { StateView, StoreState } from './store-state.ts';
 import type { Item, Items, Lookup } from './tree/items.ts';
 import type { PackedItem } from './tree/packed-item.ts';
 
 type KeyspaceField = 'items' | 'leases' | 'lastLeaseId' | 'revision' | 'timeMs' | 'leaseClockMs';
-type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'>;
+type Content = Pick<Item, 'value' | 'expiresAtMs' | 'leaseId'> & {
+  readonly valueType: number | undefined;
+};
 type NotFound = Extract<FailedOutcome, { type: 'notFound' }>;
 type ConditionFailed = Extract<FailedOutcome, { type: 'conditionFailed' }>;
 
@@ -244,8 +246,10 @@ export class Keyspace {
     const { ttlMs, leaseId, leaseAlias } = write;
     const kept = write.keepTtl ? previous : undefined;
     const lease = leaseAlias === undefined ? leaseId : this.leases.term(leaseAlias)?.id;
+    const same = write.keepValue ? previous : undefined;
     return {
-      value: write.keepValue && previous ? previous.value : write.value,
+      value: same ? same.value : write.value,
+      valueType: same ? valueTypeOf(same.stamp) : write.valueType,
       expiresAtMs: ttlMs === undefined ? (kept?.expiresAtMs ?? 0) : this.expiryAfter(ttlMs),
       leaseId: lease ?? kept?.leaseId ?? 0,
     };
@@ -283,7 +287,8 @@ export class Keyspace {
     if (previous === undefined) return { type: 'notFound', what: 'key' };
     const expiresAtMs = ttlMs === 0 ? 0 : this.expiryAfter(ttlMs);
     const leaseId = ttlMs === 0 ? 0 : previous.leaseId;
-    this.#put(found, { value: previous.value, expiresAtMs, leaseId });
+    const { value, stamp } = previous;
+    this.#put(found, { value, valueType: valueTypeOf(stamp), expiresAtMs, leaseId });
     return { type: 'touch', revision: this.revision, expiresAtMs };
   }
 
@@ -291,14 +296,14 @@ export class Keyspace {
     return { type: 'conditionFailed', revision: this.revision, current };
   }
 
-  #put(found: Lookup, { value, expiresAtMs, leaseId }: Content): void {
+  #put(found: Lookup, { value, valueType, expiresAtMs, leaseId }: Content): void {
     const previous = found.item;
     const { key } = found.position;
     const revision = this.#revision + 1;
     if (previous?.modRevision === revision) this.#mayRepeatKeys = true;
     let item: Item = {
       value,
-      stamp: this.stamp,
+      stamp: valueType && this.stamp ? addValueType(this.stamp, valueType) : this.stamp,
       createRevision: previous === undefined ? revision : previous.createRevision,
       modRevision: revision,
       version: previous === undefined ? 1 : previous.version + versionStep(previous, revision),

@@ -1,9 +1,15 @@
 import { type ByteString, byteStringOf, bytesOf, textOf } from '../../shared/keys/byte-string.ts';
 import { changesetBytesMax } from '../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../shared/keys/size-limits.ts';
+import {
+  stampTimeBytes as timeBytes,
+  typeByteBase,
+  typeInStamp,
+} from '../../shared/keys/value-type.ts';
 
 /**
  * Encoded author metadata: a 6-byte timestamp, the user, a NUL and the note, then a marker byte and the changeset.
+ * An item's stamp also has its value type, if any, as one last byte, so that a key without a type costs nothing more.
  *
  * Each item holds its own stamp, so snapshots and backups include it. A table of user names would save space, but would
  * need a size limit, garbage collection and remapping on every restore.
@@ -26,7 +32,6 @@ export interface AuthorFields {
   readonly changeset?: ByteString | undefined;
 }
 
-const timeBytes = 6;
 /** Longer user names are truncated. */
 const userBytesMax = 256;
 /**
@@ -62,7 +67,24 @@ export function stripAuthor(stamp: Stamp | undefined): Stamp | undefined {
   return stamp?.slice(0, timeBytes) as Stamp | undefined;
 }
 
+/** Returns the number of the item's value type, or 0. */
+export function valueTypeOf(stamp: Stamp | undefined): number {
+  return stamp === undefined ? 0 : typeInStamp(stamp.length, stamp.charCodeAt(stamp.length - 1));
+}
+
+/** Adds a value type to a stamp that has none. In a full stamp, it takes the last byte of the user. */
+export function addValueType(stamp: Stamp, valueType: number): Stamp {
+  const noteStart = stamp.length < stampBytesMax ? 0 : stamp.indexOf('\0', timeBytes);
+  const author = noteStart ? stamp.slice(0, noteStart - 1) + stamp.slice(noteStart) : stamp;
+  return (author + String.fromCharCode(typeByteBase + valueType)) as Stamp;
+}
+
+export function stripValueType(stamp: Stamp | undefined): Stamp | undefined {
+  return valueTypeOf(stamp) ? (stamp?.slice(0, -1) as Stamp) : stamp;
+}
+
 export function decodeAuthor(stamp: Stamp): Author {
+  if (valueTypeOf(stamp)) return decodeAuthor(stamp.slice(0, -1) as Stamp);
   const marker = stamp.indexOf(changesetMarker, timeBytes);
   if (marker !== -1)
     return { ...decodeAuthor(stamp.slice(0, marker) as Stamp), changeset: stamp.slice(marker + 1) };

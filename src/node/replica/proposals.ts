@@ -12,7 +12,7 @@ import { invariant } from '../../shared/invariant.ts';
 import { sum } from '../../shared/sum.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
-import { findUnsupportedFeature } from '../kv/commands/command-versions.ts';
+import { findUnsupportedFeature, hasValueTypes } from '../kv/commands/command-versions.ts';
 import {
   encodedSubjectsBytes,
   noSubjects,
@@ -135,14 +135,18 @@ export class Proposals {
   }
 
   /**
-   * Whether any queued command needs a cluster version above `version`, either to run or to store all of its author
-   * metadata, including the changeset.
+   * Whether any queued command needs a cluster version above `version`, either to run or to store its value types
+   * and all of its author metadata, including the changeset.
    */
   needsVersionAbove(version: number): boolean {
     if (version >= clusterVersions.current) return false;
     const losesAuthors = version < clusterVersions.wallClock;
+    const losesTypes = version < clusterVersions.valueTypes;
     return this.#waiting.some(
-      ({ command }) => (losesAuthors && command.user) || findUnsupportedFeature(version, command),
+      ({ command }) =>
+        (losesAuthors && command.user) ||
+        (losesTypes && hasValueTypes(command)) ||
+        findUnsupportedFeature(version, command),
     );
   }
 

@@ -32,6 +32,7 @@ export interface ClusterIdentity {
  * 13  The configuration records each member's data directory (raft/membership/directory.ts).
  * 14  The trust state holds a managed cluster's policy and gossip key fingerprints, canceled CA rotations, and whether
  *     the cluster makes backups.
+ * 15  A key can have a value type (shared/keys/value-type.ts).
  */
 export const clusterVersions = {
   first: 1,
@@ -48,7 +49,8 @@ export const clusterVersions = {
   trust: 12,
   directories: 13,
   sharedState: 14,
-  current: 14,
+  valueTypes: 15,
+  current: 15,
 } as const;
 
 /** Stands in for the ID in `set-aside`, for data or certificates that have no cluster ID. */

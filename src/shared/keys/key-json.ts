@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { bufferOf } from './byte-string.ts';
+import { typeNameOf, type ValueType } from './value-type.ts';
 
 // The JSON representation of keys, shared by the CLI and the HTTP API. Undefined fields are omitted.
 
@@ -7,6 +8,7 @@ import { bufferOf } from './byte-string.ts';
 type Optional<Fields> = { readonly [Name in keyof Fields]?: Fields[Name] | null | undefined };
 type Author = Optional<{ user: string; timeMs: number; note: string }>;
 type Meta = Optional<{
+  valueType: ValueType | number;
   modRevision: number;
   createRevision: number;
   version: number;
@@ -29,7 +31,9 @@ export function valueFields(value: Uint8Array): { value: string } | { value_b64:
 }
 
 export function metaFields(meta: Meta): object {
+  const { valueType } = meta;
   return {
+    value_type: typeof valueType === 'string' ? valueType : typeNameOf(valueType),
     rev: meta.modRevision,
     create_rev: meta.createRevision,
     version: meta.version,

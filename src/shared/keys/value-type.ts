@@ -22,3 +22,25 @@ export interface TypedKey {
 export function isMarker({ valueType }: Pick<TypedKey, 'valueType'>): boolean {
   return valueType === 'list' || valueType === 'map';
 }
+
+/** The type's number in api.ValueType and in the store, where 0 means none. */
+export function typeNumberOf(type: ValueType): number {
+  return valueTypes.indexOf(type) + 1;
+}
+
+export function typeNameOf(number: number | null | undefined): ValueType | undefined {
+  return number ? valueTypes[number - 1] : undefined;
+}
+
+/**
+ * A typed key's stamp (node/kv/stamp.ts) ends in this byte plus the type's number. Any other stamp has only UTF-8,
+ * which has no higher byte, or a changeset ID after its timestamp.
+ */
+export const typeByteBase = 0xf4;
+export const stampTimeBytes = 6;
+
+/** Returns the number of the type in a stamp, or 0. */
+export function typeInStamp(length: number, lastByte = 0): number {
+  const number = lastByte - typeByteBase;
+  return number > 0 && number <= valueTypes.length && length > stampTimeBytes ? number : 0;
+}

@@ -1,4 +1,5 @@
 import type { Item } from '../../../client/kv-api.ts';
+import { valueTypeOf } from '../../../node/kv/stamp.ts';
 import type { Item as StoredItem } from '../../../node/kv/tree/items.ts';
 import { snapshotParts } from '../../../node/server/administration/save-snapshot.ts';
 import type { OfflineData } from '../../../node/start/offline/offline-data.ts';
@@ -9,6 +10,7 @@ import {
   isText,
   textOf,
 } from '../../../shared/keys/byte-string.ts';
+import { typeNameOf } from '../../../shared/keys/value-type.ts';
 import { formatBytes } from '../../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { version } from '../../../shared/version.ts';
@@ -114,7 +116,9 @@ async function saveData(run: LocalRun<typeof saveFlags>, file: string): Promise<
 function toClientItem(key: ByteString, { value, expiresAtMs, ...rest }: StoredItem): Item {
   const expiry = expiresAtMs === 0 ? undefined : expiresAtMs;
   const raw = isText(key) ? {} : { rawKey: bytesOf(key) };
-  return { ...rest, ...raw, key: textOf(key), value: bytesOf(value), expiresAtMs: expiry };
+  const item = { ...rest, ...raw, key: textOf(key), value: bytesOf(value), expiresAtMs: expiry };
+  const valueType = typeNameOf(valueTypeOf(rest.stamp));
+  return valueType ? { ...item, valueType } : item;
 }
 
 function dataLines(data: OfflineData): string[] {

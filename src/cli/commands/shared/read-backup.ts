@@ -5,6 +5,7 @@ import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { bufferOf } from '../../../shared/keys/byte-string.ts';
+import { typeInStamp, typeNameOf } from '../../../shared/keys/value-type.ts';
 import type { Backup } from '../../../trees/revert/from-backup.ts';
 import { openInput } from '../../framework/arguments/read-input.ts';
 import type { LocalRun } from '../../framework/command-context.ts';
@@ -45,5 +46,7 @@ function toItem(key: string, record: mokv.v1.SnapshotRecord): Item {
   const { createRevision, modRevision, version, formerLeaseId: leaseId } = record;
   const raw = isUtf8(record.key) ? {} : { rawKey: Buffer.from(record.key) };
   const [value, expiresAtMs] = [Buffer.from(record.value), record.expiresAtMs || undefined];
-  return { key, value, createRevision, modRevision, version, expiresAtMs, leaseId, ...raw };
+  const valueType = typeNameOf(typeInStamp(record.stamp.length, record.stamp.at(-1)));
+  const item = { key, value, createRevision, modRevision, version, expiresAtMs, leaseId, ...raw };
+  return valueType ? { ...item, valueType } : item;
 }

@@ -8,6 +8,7 @@ import { emptyHash, extendHash } from '../running-hash.ts';
 import type { BatchTimes } from '../time/timeline.ts';
 import type { Command, LoggedCommand } from './command.ts';
 import { parseCommandMessage } from './command-message.ts';
+import { withoutValueTypes } from './command-versions.ts';
 import {
   isPlainSet,
   type PlainSet,
@@ -110,7 +111,7 @@ export function encodeBatch(
 /** Encodes the command byte for byte as Go mökv does. */
 export function encodeSingle(command: Command): Uint8Array {
   invariant(fitsSingle(command), 'the mökv format supports only plain sets and deletes');
-  const { set, delete: deletion } = toCommandMessage(command);
+  const { set, delete: deletion } = toCommandMessage(withoutValueTypes(command));
   return set
     ? withFormat(formats.set, SetCommand.encode(set).finish())
     : withFormat(formats.delete, DeleteCommand.encode(deletion ?? {}).finish());
@@ -156,7 +157,7 @@ function mayChangeTrust(body: Buffer): boolean {
 }
 
 function encodeUnlessPlain(command: Command): PlainSet | Uint8Array {
-  return isPlainSet(command) && !command.note
+  return isPlainSet(command) && !command.note && !command.valueType
     ? command
     : CommandMessage.encode(toFullMessage(command)).finish();
 }
@@ -173,7 +174,9 @@ function toFullMessage(command: Command): mokv.v1.ICommand {
   const message = toCommandMessage(command);
   const { request, user, note, changeset } = command;
   if (request !== undefined) {
-    const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(message).finish());
+    const untyped = withoutValueTypes(command);
+    const hashed = untyped === command ? message : toCommandMessage(untyped);
+    const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(hashed).finish());
     const { client, sequence, firstOpen } = request;
     message.request = { client: bytesOf(client), sequence, firstOpen, commandHash };
   }

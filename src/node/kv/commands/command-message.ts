@@ -3,6 +3,7 @@ import { MokvError, messageOf } from '../../../shared/errors.ts';
 import { type ByteString, bufferOf, byteStringOf } from '../../../shared/keys/byte-string.ts';
 import { parseCounter } from '../../../shared/keys/counter.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
+import { typeNameOf } from '../../../shared/keys/value-type.ts';
 import type { KeyRange } from '../key-range.ts';
 import { isAlias, type LeaseRef } from '../leases.ts';
 import { decodeRetained, readSetting } from '../retention/retained-record.ts';
@@ -143,6 +144,7 @@ function readSet(message: mokv.v1.ISetCommand): SetWrite<Buffer> {
   };
   if (message.condition) Object.assign(write, readCondition(message.condition));
   if (message.ttlMs) write.ttlMs = message.ttlMs;
+  if (message.valueType && typeNameOf(message.valueType)) write.valueType = message.valueType;
   if (message.keepTtl) write.keepTtl = true;
   if (message.keepValue) write.keepValue = true;
   if (message.increment) write.increment = readIncrement(message.increment);

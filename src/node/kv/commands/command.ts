@@ -39,8 +39,8 @@ export interface RequestKey {
 export interface LoggedRequest extends RequestKey {
   /**
    * Hash of the encoded command (running-hash.ts), used to detect a request ID that is reused for a different command.
-   * The request ID and user are not hashed, so a retry has the same hash even if the leader now runs a different
-   * release.
+   * The request ID, author and value types are not hashed, so a retry has the same hash even if the leader now runs a
+   * different release.
    */
   readonly commandHash: number;
 }
@@ -108,6 +108,8 @@ export interface SetWrite<Value = Uint8Array> extends LeaseRef {
   readonly type: 'set';
   readonly key: ByteString;
   readonly value: Value;
+  /** A number from `typeNumberOf`. Ignored before cluster version 15. */
+  readonly valueType?: number;
   readonly condition?: Condition;
   /** If omitted, the key does not expire. */
   readonly ttlMs?: number;

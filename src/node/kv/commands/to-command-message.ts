@@ -100,6 +100,7 @@ function toSetMessage(write: SetWrite): Required<mokv.v1.ISetCommand> {
     key: bytesOf(write.key),
     // Omit an empty value: proto3 does not encode defaults, and the bytes must match what other nodes write.
     value: write.value.length > 0 ? write.value : null,
+    valueType: write.valueType ?? null,
     increment: write.increment?.toString() ?? null,
     condition: write.condition ?? null,
     ttlMs: write.ttlMs ?? null,

@@ -1,4 +1,5 @@
 import { copySlice } from '../../../shared/keys/stored-bytes.ts';
+import { typeInStamp } from '../../../shared/keys/value-type.ts';
 import { FieldReader, varintBytes } from '../protobuf-fields.ts';
 import { isStampSize } from '../stamp.ts';
 import { numbersBytesMax, type PackedItem, tagEnd, tags, writeNumbers } from './packed-item.ts';
@@ -33,6 +34,10 @@ export class KeyRecord {
 
   packed(): PackedItem {
     return copySlice(this.bytes, this.start, this.end) as PackedItem;
+  }
+
+  get valueType(): number {
+    return typeInStamp(this.stampBytes, this.bytes[this.#numbersStart - 1]);
   }
 
   get hasLease(): boolean {

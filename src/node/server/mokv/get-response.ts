@@ -1,6 +1,6 @@
 import { type ByteString, byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { FieldWriter, lengthDelimitedBytes, varintBytes } from '../../kv/protobuf-fields.ts';
-import { decodeAuthor, type Stamp } from '../../kv/stamp.ts';
+import { decodeAuthor, type Stamp, valueTypeOf } from '../../kv/stamp.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';
 import type { StoreClock } from '../local-node.ts';
 import type { Found } from '../store/store-reads.ts';
@@ -17,6 +17,7 @@ const tags = {
   leaseId: 20 << 3,
   remainingMs: 21 << 3,
   author: (22 << 3) | 2,
+  valueType: 23 << 3,
   ageMs: 48 << 3,
   revision: 49 << 3,
 } as const;
@@ -48,6 +49,8 @@ export function encodeGetResponse(
   if (leaseId !== 0) writer.number(tags.leaseId, leaseId);
   if (expiresAtMs !== 0) writer.number(tags.remainingMs, remainingMsOf(expiresAtMs, clock));
   if (stamp !== undefined) writeAuthor(writer, stamp);
+  const valueType = valueTypeOf(stamp);
+  if (valueType !== 0) writer.number(tags.valueType, valueType);
   if (ageMs !== undefined) writer.number(tags.ageMs, ageMs);
   writer.number(tags.revision, revision);
   if (isShort) return [writer.finish()];

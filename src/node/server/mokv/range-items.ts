@@ -17,8 +17,8 @@ const tags = {
 
 /**
  * Encodes the items in a Range response. The generated encoder allocates an object and a buffer per item, so it is used
- * only for items with an expiry, a truncated value, author metadata or a non-UTF-8 key. This saves over half the CPU
- * time of a 1,000-key Range.
+ * only for items with an expiry, a value type, a truncated value, author metadata or a non-UTF-8 key. This saves over
+ * half the CPU time of a 1,000-key Range.
  */
 export class RangeItems {
   readonly #keysOnly: boolean;
@@ -34,7 +34,11 @@ export class RangeItems {
 
   add(item: ItemCursor): void {
     const isPlain =
-      item.expiresAtMs === 0 && item.leaseId === 0 && !this.#authors && hasTextKey(item);
+      item.expiresAtMs === 0 &&
+      item.leaseId === 0 &&
+      item.valueType === 0 &&
+      !this.#authors &&
+      hasTextKey(item);
     if (isPlain) this.#addPlain(item);
     else
       this.#addMessage(

@@ -35,12 +35,13 @@ const { Relation } = mokv.v1.Compare;
 const noBytes = new Uint8Array(0);
 
 export function toSetWrite(request: api.ISetRequest): SetWrite {
-  const { value, condition, ttlMs, keepTtl, leaseId, returnPrevious } = request;
+  const { value, valueType, condition, ttlMs, keepTtl, leaseId, returnPrevious } = request;
   const write: SetDraft = {
     type: 'set',
     key: toStoreKey(request.key),
     value: value ?? noBytes,
   };
+  if (valueType) write.valueType = valueType;
   if (condition) write.condition = condition;
   if (ttlMs) write.ttlMs = ttlMs;
   if (keepTtl) write.keepTtl = keepTtl;

@@ -5,7 +5,7 @@ import { invariant } from '../../../shared/invariant.ts';
 import { type ByteString, bytesOf, isText, textOf } from '../../../shared/keys/byte-string.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
-import { decodeAuthor } from '../../kv/stamp.ts';
+import { decodeAuthor, valueTypeOf } from '../../kv/stamp.ts';
 import type { Item } from '../../kv/tree/items.ts';
 import type { StoreClock } from '../local-node.ts';
 import { expectOutcome, keyNotFound, outcomeToError } from '../store/outcomes.ts';
@@ -190,6 +190,8 @@ export function itemMessage(key: string, item: Item, clock: StoreClock): api.IIt
   if (item.expiresAtMs !== 0) Object.assign(message, expiryFields(item.expiresAtMs, clock));
   if (item.leaseId !== 0) message.leaseId = item.leaseId;
   if (item.stamp !== undefined) message.author = decodeAuthor(item.stamp);
+  const valueType = valueTypeOf(item.stamp);
+  if (valueType !== 0) message.valueType = valueType;
   return message;
 }
 

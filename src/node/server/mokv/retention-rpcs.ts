@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
 import { keysService } from '../../../api/services.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import { formatChangesetId } from '../../../shared/keys/changeset.ts';
 import { covers, rangeOfKey } from '../../kv/key-range.ts';
@@ -10,6 +11,7 @@ import type { Item } from '../../kv/tree/items.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
 import type { StoreClock } from '../local-node.ts';
+import { usableClusterVersion } from '../local-node.ts';
 import { namedRange } from '../store/key-access.ts';
 import { toAuditObject } from '../store/key-audit.ts';
 import type { Listing } from '../store/listing.ts';
@@ -40,6 +42,7 @@ export function retentionRpcs(store: StoreService): Rpc[] {
       // node's revision is still a valid lower bound, so no read barrier is needed.
       handle: () => ({
         id: formatChangesetId(node.summary.revision, randomBytes(3).toString('base64url')),
+        recordsValueTypes: usableClusterVersion(node) >= clusterVersions.valueTypes,
       }),
     }),
     serverStream({

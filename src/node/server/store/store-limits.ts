@@ -1,8 +1,11 @@
 import { MokvError } from '../../../shared/errors.ts';
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
+import { textOf } from '../../../shared/keys/byte-string.ts';
 import { isChangesetId } from '../../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../../shared/keys/size-limits.ts';
-import type { TransactionOperation } from '../../kv/commands/command.ts';
+import { isMarker, typeNameOf } from '../../../shared/keys/value-type.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
+import type { SetWrite, TransactionOperation } from '../../kv/commands/command.ts';
 import { type Condition, conditionHolds } from '../../kv/commands/condition.ts';
 import type { AuthorFields } from '../../kv/stamp.ts';
 import { invalid } from '../errors.ts';
@@ -42,10 +45,8 @@ export function checkOperation(operation: TransactionOperation & AuthorFields): 
     for (const { key } of operation.compares) checkKeySize(key);
     for (const each of operation.success.concat(operation.failure)) checkOperation(each);
   }
-  if (operation.type === 'set' && operation.keepTtl && (operation.ttlMs || operation.leaseId)) {
-    throw invalid('keep_ttl cannot be combined with ttl_ms or lease_id');
-  }
   if ('key' in operation) checkKeySize(operation.key);
+  if (operation.type === 'set') checkSet(operation);
   if ('value' in operation) checkValueSize(operation.value);
   if ('condition' in operation) checkCondition(operation.condition);
   if ('ttlMs' in operation && operation.ttlMs > limits.ttlMsMax) {
@@ -74,6 +75,18 @@ export function checkValueSize({ length }: Uint8Array): void {
     'RESOURCE_EXHAUSTED',
     `the value is too large: ${length} bytes (limit ${sizes.valueBytesMax})`,
   );
+}
+
+function checkSet({ key, value, valueType: number, keepTtl, ttlMs, leaseId }: SetWrite): void {
+  if (keepTtl && (ttlMs || leaseId))
+    throw invalid('keep_ttl cannot be combined with ttl_ms or lease_id');
+  if (!number) return;
+  const valueType = typeNameOf(number);
+  if (valueType === undefined) throw invalid(`${quoted(textOf(key))} has an unknown value type`);
+  if (isMarker({ valueType }) && !(key.endsWith('/') && value.length === 0))
+    throw invalid(
+      `${quoted(textOf(key))} cannot have the type ${valueType}, which is only for an empty key that ends in a slash`,
+    );
 }
 
 function checkChangeset(id: string): void {

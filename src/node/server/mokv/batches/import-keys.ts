@@ -239,8 +239,8 @@ class KeyImport {
 
   async #writeAtLeader(batch: readonly SetWrite[]): Promise<Failures> {
     const condition = this.#ifAbsent ? { absent: true } : null;
-    const operations = batch.map(({ key, value, ttlMs }) => ({
-      set: { key: textOf(key), value, ttlMs: ttlMs ?? null, condition, ...this.#annotations },
+    const operations = batch.map(({ key, value, valueType = null, ttlMs = null }) => ({
+      set: { key: textOf(key), value, valueType, ttlMs, condition, ...this.#annotations },
     }));
     const results = await executeAll(
       executorFor(this.#context, this.#call, this.#leaderCalls),
