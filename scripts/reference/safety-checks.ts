@@ -55,12 +55,6 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     'Merging and replacing a [list](../using/trees.md#lists) differ, in `apply`, `copy -r`, `rename -r` or the prefixes of `run`',
     listFlags,
   ],
-  'wrong-list-item': [
-    '`apply` gives a [list item](../using/trees.md#lists) the fields of another item',
-    listFlags,
-  ],
-  'inherited-fields': ['A list item keeps stored fields, but may be another item', listFlags],
-  'list-leftovers': ['`apply` leaves items of a longer list in the store', listFlags],
   'ambiguous-prefix': [
     '`apply`, `import` or `revert` with `--prefix shop` changes a key [outside `shop/`](../using/trees.md#sibling-trees), such as `shop-eu/port` or `shopport`',
     '`--prefix shop/`, or `--include-siblings`',

@@ -25,9 +25,6 @@ export const safetyChecks = {
 
   // Trees
   'ambiguous-list': 'refuse',
-  'wrong-list-item': 'refuse',
-  'inherited-fields': 'refuse',
-  'list-leftovers': 'refuse',
   'ambiguous-prefix': 'refuse',
   'partial-export': 'refuse',
   'partial-rename': 'refuse',

@@ -21,7 +21,7 @@ export interface TreeContext {
 
 export async function noteKeys(
   reporter: Reporter,
-  items: readonly Item[],
+  items: readonly Pick<Item, 'key'>[],
   what: string,
 ): Promise<void> {
   const keys = items.map(({ key }) => key);

@@ -1,4 +1,4 @@
-import { formatKeySamples } from '../../shared/keys/key-samples.ts';
+import { formatKeyCount, formatKeySamples } from '../../shared/keys/key-samples.ts';
 import { count } from '../../shared/text/quantity.ts';
 import type { Plan } from '../../trees/plan/plan.ts';
 import { requireConfirmable } from '../framework/arguments/confirm.ts';
@@ -38,7 +38,11 @@ async function apply(run: Run<typeof flags>, path: string): Promise<void> {
   checkPrune(options);
   if (options.prune && !options.dryRun) requireConfirmable(run, '--prune');
   const plan = await planPath(run, path);
-  for (const note of plan.roundTripNotes ?? []) await printWarning(run, note);
+  if (plan.split?.length)
+    await printWarning(
+      run,
+      `export -o yaml will print ${formatKeyCount(plan.split)} nested at each /`,
+    );
   // --prune always requires confirmation. --replace-lists prompts only on a terminal: it deletes only items of lists
   // that the file defines, so scripts don't need --yes.
   const shouldPrompt = options.prune || (run.stdin.isTTY && options.input);
@@ -46,7 +50,9 @@ async function apply(run: Run<typeof flags>, path: string): Promise<void> {
 }
 
 function buildPrompt({ changes }: Plan): string | undefined {
-  const keys = changes.filter(({ action }) => action === 'delete').map(({ key }) => key);
+  const keys = changes
+    .filter(({ action, isTypeOnly }) => action === 'delete' && !isTypeOnly)
+    .map(({ key }) => key);
   if (keys.length === 0) return undefined;
   return `Delete ${count(keys.length, 'key')} missing from the file (${formatKeySamples(keys)})?`;
 }

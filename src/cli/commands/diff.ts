@@ -1,9 +1,9 @@
 import { MokvError } from '../../shared/errors.ts';
 import { valueFields } from '../../shared/keys/key-json.ts';
 import { describeRisk } from '../../shared/safety-checks.ts';
-import { changesValue, type PlannedChange } from '../../trees/plan/plan.ts';
+import { noteKeys } from '../../trees/context.ts';
+import { changesValue, type Plan, type PlannedChange } from '../../trees/plan/plan.ts';
 import { compareTrees, readSource } from '../../trees/plan/plan-copy.ts';
-import type { FilePlan } from '../../trees/plan/plan-file.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { isStrict } from '../framework/environment.ts';
@@ -12,7 +12,7 @@ import { noteWriter, printResult } from '../framework/output/output.ts';
 import { warnOrRefuse } from '../framework/safety.ts';
 import { countChanges, formatSummary, printPlan } from './shared/trees/plan-output.ts';
 import { planFlags, planHelp, planPath } from './shared/trees/plan-path.ts';
-import { withTreeContext } from './shared/trees/tree-context.ts';
+import { reporterOf, withTreeContext } from './shared/trees/tree-context.ts';
 import { rejectTreeFlags, resolveTree, treeFlags } from './shared/trees/tree-flags.ts';
 
 const flags = [
@@ -63,7 +63,7 @@ async function diff(
   first: string,
   second: string | undefined,
 ): Promise<void> {
-  const plan = await buildDiffPlan(run, first, second);
+  const plan = await keepValueChanges(run, await buildDiffPlan(run, first, second));
   await printPlan(run, plan, true);
   const record = { changes: plan.changes.map(toRecord), ...countChanges(plan) };
   await printResult(run, { text: formatSummary(plan, 'planned'), record });
@@ -74,17 +74,32 @@ async function diff(
   if (plan.changes.length > 0) throw new ReportedExit(4);
 }
 
+/** Keys from 0.6.0 have no type, so a difference in type alone is only a note. */
+async function keepValueChanges(run: Run<typeof flags>, plan: Plan): Promise<Plan> {
+  const retyped = plan.changes.filter(({ isTypeOnly }) => isTypeOnly);
+  const command = run.options.recursive ? 'copy -r' : 'apply';
+  await noteKeys(
+    reporterOf(run),
+    retyped,
+    `with a different type only, which ${command} would record`,
+  );
+  const ignored = new Set(plan.changes.filter((one) => one.isTypeOnly || !changesValue(one)));
+  return {
+    ...plan,
+    changes: plan.changes.filter((change) => !ignored.has(change)),
+    unchanged: plan.unchanged + [...ignored].filter(({ action }) => action === 'update').length,
+  };
+}
+
 async function buildDiffPlan(
   run: Run<typeof flags>,
   first: string,
   second: string | undefined,
-): Promise<FilePlan> {
+): Promise<Plan> {
   const { recursive, prefix, fromContext, toContext } = run.options;
   if (!recursive) {
     rejectTreeFlags(run.options, { 'a second argument': second });
-    const plan = await planPath(run, first);
-    const changes = plan.changes.filter(changesValue);
-    return { ...plan, changes, unchanged: plan.unchanged + plan.changes.length - changes.length };
+    return planPath(run, first);
   }
   if (second === undefined || prefix !== undefined) {
     const message = '-r requires two prefix arguments and cannot be used with --prefix';

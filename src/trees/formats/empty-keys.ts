@@ -1,14 +1,16 @@
-import type { Item } from '../../client/kv-api.ts';
 import { tryParseJson } from '../../shared/formats/json.ts';
+import { isMarker, type TypedKey } from '../../shared/keys/value-type.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 
 // YAML and .env can't represent an empty key that only marks a folder. Exports list these keys in leading comments,
 // which `apply` reads back and other parsers ignore.
 
-export type Leaf = Pick<Item, 'key' | 'value'>;
+export type Leaf = TypedKey;
 
 /** Whether the key is only a folder marker. Consul stores a folder as an empty key that ends in a slash. */
-export function isFolderKey({ key, value }: Leaf, prefix: string): boolean {
+export function isFolderKey(item: Leaf, prefix: string): boolean {
+  const { key, value, valueType } = item;
+  if (valueType !== undefined) return isMarker(item);
   return value.length === 0 && (key.endsWith('/') || key === prefix);
 }
 

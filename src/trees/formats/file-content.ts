@@ -1,19 +1,21 @@
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey, checkValueSize } from '../../shared/keys/check-key.ts';
-import { formatKeyCount, KeyTally } from '../../shared/keys/key-samples.ts';
+import { KeyTally } from '../../shared/keys/key-samples.ts';
+import { listLength } from '../../shared/keys/lists.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
-import { isExportedBare, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
+import type { FolderType, ValueType } from '../../shared/keys/value-type.ts';
+import { scalarType, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 
-/** Ways in which `export -o yaml` output can differ from the applied file. */
-const losses = {
-  quoted: 'quoted, as strings',
-  unquoted: 'unquoted, as numbers or booleans',
-  blank: 'as ""',
-  nested: 'nested at each /',
-  listed: 'as list items',
-} as const;
+/** The position of a value in a nested document. List indexes are numbers. */
+export type DocumentPath = readonly (string | number)[];
+
+interface Folder {
+  readonly type: FolderType;
+  /** The children that have keys. */
+  readonly names: Set<string>;
+}
 
 /**
  * Collects the keys and warnings parsed from a file. Methods take names as written in the file; fields hold full keys,
@@ -21,6 +23,8 @@ const losses = {
  */
 export class FileContent {
   readonly values = new Map<string, Uint8Array>();
+  /** Has no entry for a key from a format without types, such as .env. */
+  readonly types = new Map<string, ValueType | undefined>();
   /** For each key of an export, when it expires by `steadyTimeMs`, or undefined if it is permanent. */
   readonly expiries = new Map<string, number | undefined>();
   /**
@@ -42,6 +46,8 @@ export class FileContent {
    * `db/host`.
    */
   readonly variables = new Set<string>();
+  /** Keys whose name in the document has a slash, at which `export -o yaml` splits it. */
+  readonly split = new Set<string>();
   readonly notes: string[] = [];
   /** Places where the file may have been meant differently. */
   readonly risks: Risk[] = [];
@@ -50,7 +56,7 @@ export class FileContent {
   readonly prefix: string;
   readonly #source: string;
   readonly #tallies = new Map<string, KeyTally>();
-  readonly #losses = new Map<keyof typeof losses, Set<string>>();
+  readonly #folders = new Map<string, Folder>();
   readonly #leaves = new Set<string>();
 
   constructor(prefix: string, source: string) {
@@ -67,13 +73,15 @@ export class FileContent {
     this.checkCount(this.values.size);
   }
 
-  /**
-   * Sets a value from a format that has non-string scalars, such as YAML. `isTyped` is true if the file had a number,
-   * boolean or date rather than a string.
-   */
-  setScalar(name: string, text: string, isTyped: boolean): void {
+  setType(name: string, type: ValueType | undefined): void {
+    this.types.set(this.prefix + name, type);
+  }
+
+  /** `isLiteral` is true if the file has a number, boolean or date rather than a string. */
+  setScalar(name: string, text: string, isLiteral: boolean): void {
     this.set(name, text);
-    if (isTyped !== isExportedBare(text)) this.noteLoss(name, isTyped ? 'quoted' : 'unquoted');
+    const looksLikeFolder = text === '' && name.endsWith('/');
+    this.setType(name, looksLikeFolder ? 'string' : scalarType(text, isLiteral));
   }
 
   setBlank(name: string, kind: 'blank' | 'swallowed' = 'blank'): void {
@@ -103,7 +111,7 @@ export class FileContent {
    * Registers a leaf of a nested document and returns its slash-joined name. Throws on duplicates, e.g. if the file has
    * both `a/b: 1` and `a: {b: 2}`.
    */
-  addLeaf(path: readonly (string | number)[]): string {
+  addLeaf(path: DocumentPath, isNull = false): string {
     const name = path.join('/');
     if (this.#leaves.has(name)) {
       throw new MokvError('USAGE', `duplicate key ${quoted(name)}`, {
@@ -112,16 +120,42 @@ export class FileContent {
     }
     if (name !== '') checkKey(name);
     this.checkCount(this.#leaves.add(name).size);
-    // Warn if a field name contains slashes, because `export -o yaml` would split it into nested maps. Skip the warning
-    // for a top-level name such as `db/host`, which is meant as a path, unless it starts with a domain, as in
-    // `example.com/tier`.
+    this.#addParents(path, isNull);
+    // A top-level name such as `db/host` is meant as a path, unless it starts with a domain, as in `example.com/tier`.
     const topLevels = /^[^/.]*\./.test(name) ? 1 : String(path[0]).split('/').length;
-    if (toYamlPath(name).length > topLevels + path.length - 1) this.noteLoss(name, 'nested');
+    if (toYamlPath(name).length > topLevels + path.length - 1) this.split.add(this.prefix + name);
     return name;
   }
 
-  addEmptyCollection(path: readonly (string | number)[]): void {
-    this.noteKey(this.addLeaf(path), 'skipped: empty lists and maps produce no keys');
+  /** Registers a list or map of a nested document. Only one without leaves needs this. */
+  addFolder(path: DocumentPath, type: FolderType): void {
+    this.#folderAt(checkKey(`${path.join('/')}/`), type);
+    this.#addParents(path, false);
+  }
+
+  /** Adds a marker for each folder whose keys don't show its type: it is empty, or has nulls or numbered fields. */
+  addMarkers(): void {
+    for (const [name, { type, names }] of this.#folders) {
+      const guess = listLength([...names]) === undefined ? 'map' : 'list';
+      if ((names.size > 0 && guess === type) || this.values.get(this.prefix + name)?.length)
+        continue;
+      this.set(name, '');
+      this.setType(name, type);
+    }
+  }
+
+  #addParents(path: DocumentPath, isNull: boolean): void {
+    let parent = `${path[0]}/`;
+    for (const [at, part] of path.slice(1).entries()) {
+      const { names } = this.#folderAt(parent, typeof part === 'number' ? 'list' : 'map');
+      if (!isNull || at < path.length - 2) names.add(`${part}`.split('/', 1).join());
+      parent += `${part}/`;
+    }
+  }
+
+  #folderAt(name: string, type: FolderType): Folder {
+    if (type === 'list') this.addList(name);
+    return this.#folders.getOrInsertComputed(name, () => ({ type, names: new Set() }));
   }
 
   checkCount(keys: number): void {
@@ -140,25 +174,11 @@ export class FileContent {
     this.noteKey(name, 'defined more than once; using the last value');
   }
 
-  noteLoss(name: string, loss: keyof typeof losses): void {
-    this.#losses.set(loss, (this.#losses.get(loss) ?? new Set<string>()).add(this.prefix + name));
-  }
-
   warnings(): string[] {
     return [
       ...this.notes,
       ...[...this.#tallies].flatMap(([note, tally]) => tally.note(note) ?? []),
       ...(this.values.size === 0 ? [`no keys found in ${this.#source}`] : []),
     ];
-  }
-
-  /** Returns warnings for any of `keys` that would not round-trip through `export -o yaml`. */
-  roundTripNotes(keys: readonly string[]): string[] {
-    return [...this.#losses].flatMap(([loss, affected]) => {
-      const some = keys.filter((key) => affected.has(key));
-      return some.length === 0
-        ? []
-        : `export -o yaml will print ${formatKeyCount(some)} ${losses[loss]}`;
-    });
   }
 }

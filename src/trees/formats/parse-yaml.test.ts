@@ -86,7 +86,6 @@ it.each([
   ['a: !!binary a?k=', 'the !!binary value is not valid Base64'],
   ['a: [1, ~]', 'line 1, column 8: ~ is not a valid value'],
   ['password: !secret', 'unsupported tag'],
-  ['colour: #fff\nb: 1', 'line 1, column 9: a value that begins with # is a comment'],
   ['a: 1\n---\nb: 2', 'line 2, column 1: expected a single document, found a second one'],
   ['```yaml\na: 1\n```', 'line 1, column 1: unexpected Markdown code fence'],
   ['a: 1\nb:\u00A02\nc: 3', 'line 2, column 3: found a no-break space'],

@@ -35,10 +35,10 @@ export interface YamlContent {
 export class YamlScalar {
   readonly value: string | Uint8Array;
   /**
-   * The scalar's source form. `blank` is a missing value, as in `a:`. `swallowed` means that YAML parsed the text as
-   * syntax and left the value empty, as in `a: >`, where the user may have meant a literal ">".
+   * The scalar's source form. `blank` is a missing value, as in `a:`. With `commented` and `emptyBlock`, YAML parsed
+   * the text as syntax and left the value empty, as in `a: ##` and `a: >`, but the user may have meant it as text.
    */
-  readonly style: 'plain' | 'string' | 'null' | 'blank' | 'swallowed';
+  readonly style: 'plain' | 'string' | 'null' | 'blank' | 'commented' | 'emptyBlock';
 
   constructor(value: YamlScalar['value'], style: YamlScalar['style']) {
     this.value = value;
@@ -59,7 +59,7 @@ export function parseYaml(input: string, what: string): YamlContent {
   const createError = errorFactory(what);
   const { document, positionOf } = parseYamlDocument(text, options, createError);
   const reader = new NodeReader(text, positionOf, createError, ({ value, style }, offset) => {
-    if (style !== 'null') return style === 'blank' || style === 'swallowed' ? null : value;
+    if (style !== 'null') return style === 'plain' || style === 'string' ? value : null;
     throw createError(
       positionOf(offset),
       `${value} is not a valid value here; omit it, or quote it to use it as a string`,
@@ -106,6 +106,7 @@ class NodeReader {
   readonly #anchors = new Map<string, Anchored>();
   readonly #unused = new Set<Anchored>();
   readonly #convert: ScalarConverter;
+  #comment: Risk | undefined;
   #chars = 0;
   #nodes = 0;
 
@@ -133,13 +134,14 @@ class NodeReader {
     return value;
   }
 
-  /** Checks for unused anchors, which may really be unquoted strings that start with &, such as passwords. */
+  /** Reports comments and unused anchors that may really be unquoted strings, such as passwords that start with &. */
   finish(): readonly Risk[] {
     for (const { node } of this.#unused) {
       if (!/^([|>][+-]?\s*)?$/.test(this.#sourceOf(node)) && /^[\w.-]+$/.test(node.anchor ?? ''))
         continue;
       this.#reject(node, 'a leading & defines an anchor; put the string in quotes');
     }
+    if (this.#comment) return [this.#comment];
     const [first] = this.#unused;
     if (first === undefined) return [];
     const { line } = this.#placeOf(first.node.range[0]);
@@ -177,12 +179,11 @@ class NodeReader {
   #styleOf(node: Scalar.Parsed, text: string): YamlScalar['style'] {
     const { type, tag } = node;
     if (tag?.endsWith(':null')) return 'null';
-    if (text === '' && !type?.startsWith('QUOTE')) {
-      return type === 'PLAIN' && !/^#+([^\s#]|$)/.test(this.#commentAfter(node))
-        ? 'blank'
-        : 'swallowed';
-    }
-    if (tag !== undefined) return tag.endsWith(':str') ? 'string' : 'plain';
+    if (tag?.endsWith(':str')) return 'string';
+    if (text === '' && type?.startsWith('BLOCK')) return 'emptyBlock';
+    if (text === '' && type === 'PLAIN')
+      return /^#+([^\s#]|$)/.test(this.#commentAfter(node)) ? 'commented' : 'blank';
+    if (tag !== undefined) return 'plain';
     if (type !== 'PLAIN') return 'string';
     return /^(~|null|Null|NULL)$/.test(text) ? 'null' : 'plain';
   }
@@ -233,7 +234,12 @@ class NodeReader {
   }
 
   #readValue(node: ParsedNode, isInBraces: boolean): unknown {
-    if (isBare(node)) this.#rejectIf(node, this.#findValueError(node, isInBraces));
+    if (!isBare(node)) return this.read(node);
+    this.#rejectIf(node, this.#findValueError(node, isInBraces));
+    if (node.source === '' && /^#[^\s#]/.test(this.#commentAfter(node))) {
+      const message = `line ${this.#placeOf(node.range[0]).line}: a value that begins with # is a comment`;
+      this.#comment ??= { check: 'ambiguous-value', message, hint: 'put the value in quotes' };
+    }
     return this.read(node);
   }
 
@@ -247,9 +253,6 @@ class NodeReader {
 
   #findValueError(scalar: Scalar.Parsed, isInBraces: boolean): string | undefined {
     const source = this.#sourceOf(scalar);
-    if (source === '' && /^#[^\s#]/.test(this.#commentAfter(scalar))) {
-      return 'a value that begins with # is a comment; put it in quotes';
-    }
     const endsLine = /[\r\n]/.test(this.#text.charAt(scalar.range[1]));
     const comment = isInBraces && endsLine ? /\s\/[/*]/ : /\n[ \t]*\/[/*]\s/;
     return comment.test(source) ? commentSyntaxMessage : undefined;

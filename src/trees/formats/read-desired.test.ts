@@ -20,7 +20,7 @@ const properties = { format: 'properties' } as const;
 const profiles = 'a: {x: 1, y: 1}\nl: [1, 2]\n---\n---\na: {y: 2}\nl: [3]';
 
 it.each<[string | Buffer, FileOptions, Record<string, string>]>([
-  ['a: null\nb: [~, x]\nc: "null"\nd: !!null', {}, { 'b/1': 'x', c: 'null' }],
+  ['a: null\nb: [~, x]\nc: "null"\nd: !!null', {}, { 'b/': '', 'b/1': 'x', c: 'null' }],
   ['---\na: 1\n---\n# end\n', {}, { a: '1' }],
   ['a:\n  #b: 1\nc: 2', {}, { a: '', c: '2' }],
   [profiles, { document: [2] }, { 'a/y': '2', 'l/0': '3' }],

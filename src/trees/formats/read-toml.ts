@@ -1,16 +1,12 @@
 import { type AST, getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
 import { malformedInputError } from '../../shared/failures.ts';
 import { type Input, readText } from '../../shared/files/input.ts';
-import { checkKey } from '../../shared/keys/check-key.ts';
-import { foldersOf } from './empty-keys.ts';
-import type { FileContent } from './file-content.ts';
+import type { DocumentPath, FileContent } from './file-content.ts';
 
 export const limits = {
   /** Maximum file size in characters. It bounds memory use: the syntax tree needs up to 500 bytes per character. */
   charsMax: 1024 * 1024,
 } as const;
-
-type Path = readonly (string | number)[];
 
 /** Reads TOML. Tables and arrays become folders. */
 export async function readToml(input: Input, content: FileContent): Promise<void> {
@@ -24,7 +20,7 @@ export async function readToml(input: Input, content: FileContent): Promise<void
       if (node.type === 'TOMLKeyValue') addPairs(content, [], [node]);
       else addTable(content, node);
     }
-    noteEmptyTables(content, root);
+    content.addMarkers();
   } catch (error) {
     if (error instanceof ParseError) {
       const where = `invalid TOML at line ${error.lineNumber}, column ${error.column + 1}`;
@@ -41,36 +37,30 @@ export async function readToml(input: Input, content: FileContent): Promise<void
   }
 }
 
-function addTable(content: FileContent, { kind, resolvedKey, body }: AST.TOMLTable): void {
-  checkKey(`${resolvedKey.join('/')}/`);
-  if (kind === 'array') content.addList(`${resolvedKey.slice(0, -1).join('/')}/`);
+function addTable(content: FileContent, { resolvedKey, body }: AST.TOMLTable): void {
+  content.addFolder(resolvedKey, 'map');
   addPairs(content, resolvedKey, body);
 }
 
-/** Warns about tables that have neither key-value pairs nor subtables. */
-function noteEmptyTables(content: FileContent, root: AST.TOMLTopLevelTable): void {
-  const tables = root.body.filter((node) => node.type === 'TOMLTable');
-  const parents = new Set(tables.flatMap(({ resolvedKey }) => foldersOf(resolvedKey.join('/'))));
-  for (const { resolvedKey, body } of tables) {
-    if (body.length === 0 && !parents.has(`${resolvedKey.join('/')}/`))
-      content.addEmptyCollection(resolvedKey);
-  }
-}
-
-function addPairs(content: FileContent, path: Path, pairs: readonly AST.TOMLKeyValue[]): void {
+function addPairs(
+  content: FileContent,
+  path: DocumentPath,
+  pairs: readonly AST.TOMLKeyValue[],
+): void {
   for (const { key, value } of pairs)
     addNode(content, [...path, ...getStaticTOMLValue(key)], value);
 }
 
-function addNode(content: FileContent, path: Path, node: AST.TOMLContentNode): void {
+function addNode(content: FileContent, path: DocumentPath, node: AST.TOMLContentNode): void {
   if (node.type === 'TOMLValue') {
-    content.setScalar(content.addLeaf(path), formatValue(node), node.kind !== 'string');
+    // YAML has no time of day, and version 1.1 would read 17:30:00 as a number.
+    const isLiteral = node.kind !== 'string' && node.kind !== 'local-time';
+    content.setScalar(content.addLeaf(path), formatValue(node), isLiteral);
   } else if (node.type === 'TOMLInlineTable') {
-    if (node.body.length === 0) content.addEmptyCollection(path);
+    content.addFolder(path, 'map');
     addPairs(content, path, node.body);
   } else {
-    content.addList(checkKey(`${path.join('/')}/`));
-    if (node.elements.length === 0) content.addEmptyCollection(path);
+    content.addFolder(path, 'list');
     for (const [index, element] of node.elements.entries())
       addNode(content, [...path, index], element);
   }

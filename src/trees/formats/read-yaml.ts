@@ -1,6 +1,7 @@
+import { isUtf8 } from 'node:buffer';
 import { Schema } from 'yaml';
 import { MokvError } from '../../shared/errors.ts';
-import type { FileContent } from './file-content.ts';
+import type { DocumentPath, FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
 import { isYamlMap, parseYamlDocuments, YamlScalar } from './parse-yaml.ts';
 
@@ -12,7 +13,8 @@ export function readYaml(text: string, options: FileOptions, content: FileConten
   const maps = documents.filter((document) => document !== null && !isBlank(document));
   if (!maps.every(isYamlMap))
     throw new MokvError('USAGE', 'the document is not a map of keys and values');
-  for (const [name, layers] of groupFields(maps)) addNode(content, [name], layers, false);
+  for (const [name, layers] of groupFields(maps)) addNode(content, [name], layers);
+  content.addMarkers();
 }
 
 function isBlank(node: unknown): boolean {
@@ -32,40 +34,35 @@ function groupFields(maps: readonly object[]): Map<string, unknown[]> {
 
 /**
  * Adds the keys under `path`. `layers` holds that path's value in each document. As in Spring and Helm, maps are merged
- * and other values replace earlier ones. `isNumbered` is true inside a map with list-like keys (0, 1, 2).
+ * and other values replace earlier ones.
  */
-function addNode(
-  content: FileContent,
-  path: readonly string[],
-  layers: readonly unknown[],
-  isNumbered: boolean,
-): void {
+function addNode(content: FileContent, path: DocumentPath, layers: readonly unknown[]): void {
   const node = layers.at(-1);
-  if (node instanceof YamlScalar) {
-    const name = content.addLeaf(path);
-    if (isNumbered) content.noteLoss(name, 'listed');
-    addScalar(content, name, node);
-    return;
+  if (node instanceof YamlScalar) addScalar(content, path, node);
+  else if (Array.isArray(node)) {
+    content.addFolder(path, 'list');
+    for (const [index, item] of node.entries()) addNode(content, [...path, index], [item]);
+  } else {
+    content.addFolder(path, 'map');
+    const maps = layers.slice(layers.findLastIndex((layer) => !isYamlMap(layer)) + 1);
+    for (const [name, values] of groupFields(maps.filter(isYamlMap)))
+      addNode(content, [...path, name], values);
   }
-  const isList = Array.isArray(node);
-  if (isList) content.addList(`${path.join('/')}/`);
-  const maps = layers
-    .slice(layers.findLastIndex((layer) => !isYamlMap(layer)) + 1)
-    .filter(isYamlMap);
-  const fields = [...groupFields(isList ? [node] : maps)];
-  if (fields.length === 0) content.addEmptyCollection(path);
-  const looksLikeList = !isList && fields.every(([name], index) => name === `${index}`);
-  for (const [name, values] of fields)
-    addNode(content, [...path, name], values, isNumbered || looksLikeList);
 }
 
-function addScalar(content: FileContent, name: string, { value, style }: YamlScalar): void {
+function addScalar(content: FileContent, path: DocumentPath, { value, style }: YamlScalar): void {
+  const name = content.addLeaf(path, style === 'null');
   if (style === 'null') content.skip(name, 'skipped: the value is null');
-  else if (style === 'blank' || style === 'swallowed') {
-    content.setBlank(name, style);
-    if (style === 'blank') content.noteLoss(name, 'blank');
-  } else if (typeof value !== 'string') content.set(name, value);
-  else content.setScalar(name, value, style === 'plain' && isTyped(value));
+  else if (typeof value !== 'string') {
+    content.set(name, value);
+    content.setType(name, isUtf8(value) ? 'binary' : undefined);
+  } else if (style === 'plain' || style === 'string') {
+    const isLiteral = style === 'plain' && typePatterns.some((pattern) => pattern.test(value));
+    content.setScalar(name, value, isLiteral);
+  } else {
+    content.setBlank(name, style === 'blank' ? style : 'swallowed');
+    content.setType(name, style === 'emptyBlock' ? undefined : 'literal');
+  }
 }
 
 /**
@@ -75,9 +72,3 @@ function addScalar(content: FileContent, name: string, { value, style }: YamlSca
 const typePatterns = ['core', 'yaml-1.1'].flatMap((schema) =>
   new Schema({ schema }).tags.flatMap((tag) => ('test' in tag && tag.test ? [tag.test] : [])),
 );
-
-function isTyped(text: string): boolean {
-  // Treat a single non-digit character as a string. YAML 1.1 defines `y` and `n` as booleans and `.` as a number, but
-  // most parsers read them as strings.
-  return !/^\D$/.test(text) && typePatterns.some((pattern) => pattern.test(text));
-}

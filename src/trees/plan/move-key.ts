@@ -2,6 +2,7 @@ import type { CallOptions, ItemRead, Transaction } from '../../client/kv-api.ts'
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { isAtRevision } from './plan.ts';
 
@@ -103,10 +104,19 @@ export function expiredKeyError(key: string): MokvError {
  * they fail and `overwrite` is false, it reads that key so the caller can report whether it already exists.
  */
 function buildTransaction(
-  { value, leaseId, remainingMs, modRevision }: ItemRead,
+  { value, valueType, leaseId, remainingMs, modRevision }: ItemRead,
   { from, to, keepsSource, overwrite }: Move,
 ): Transaction {
-  const set = { type: 'set', key: to, value, leaseId, ttlMs: remainingMs } as const;
+  // A marker under a name without a slash is an ordinary empty key.
+  const type = isMarker({ valueType }) && !to.endsWith('/') ? undefined : valueType;
+  const set = {
+    type: 'set',
+    key: to,
+    value,
+    valueType: type,
+    leaseId,
+    ttlMs: remainingMs,
+  } as const;
   return {
     compares: [isAtRevision(from, modRevision), ...(overwrite ? [] : [isAtRevision(to, 0)])],
     success: keepsSource ? [set] : [set, { type: 'delete', key: from }],

@@ -3,25 +3,15 @@ import type { Item, RestrictionListener } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
-import { enclosingLists, findLists } from '../../shared/keys/lists.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
+import { findLists } from '../../shared/keys/lists.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { noteKeys, type TreeContext } from '../context.ts';
 import { readAllItems, withoutLeased } from '../read-items.ts';
-import { checkLists } from './list-checks.ts';
 import { expiredKeyError } from './move-key.ts';
-import {
-  changesValue,
-  hasEffect,
-  type Plan,
-  type PlannedChange,
-  planChanges,
-  planPruning,
-  planWrites,
-  type Values,
-} from './plan.ts';
-import { readTarget } from './read-target.ts';
+import { changesValue, type Desired, type Plan, type PlannedChange, planWrites } from './plan.ts';
+import { planRemovals, type RemovalOptions } from './plan-removals.ts';
+import { fitToCluster, readTarget } from './read-target.ts';
 
 const limits = {
   /** How much later than its source a copy may expire, because its TTL starts only when the write is applied. */
@@ -65,12 +55,24 @@ function reportMissing({ reporter }: TreeContext, { prefix }: Tree): Restriction
   return { onRestricted: () => reporter.restricted(underPrefix(prefix), consequence) };
 }
 
-function toTargetKey(target: Tree, source: Tree, key: string): string {
-  return target.prefix + key.slice(source.prefix.length);
-}
-
-function toTargetValues(target: Tree, source: Source): Values {
-  return new Map(source.items.map(({ key, value }) => [toTargetKey(target, source, key), value]));
+/** `expiryOf` returns when the copy of a key expires. Without it, TTLs are ignored. */
+function toDesired(
+  context: TreeContext,
+  source: Source,
+  { prefix }: Tree,
+  expiryOf?: (item: Item) => number | undefined,
+): Promise<Desired> {
+  const copies = source.items.map((item) => {
+    const key = prefix + item.key.slice(source.prefix.length);
+    return { ...item, key, expiry: expiryOf?.(item) };
+  });
+  return fitToCluster(context, {
+    prefix,
+    values: new Map(copies.map(({ key, value }) => [key, value])),
+    types: new Map(copies.map(({ key, valueType }) => [key, valueType])),
+    expiries: new Map(expiryOf && copies.map(({ key, expiry }) => [checkKey(key), expiry])),
+    lists: findLists(copies, prefix),
+  });
 }
 
 /** Plans the changes that would make `target` match `source`. */
@@ -84,21 +86,16 @@ export async function compareTrees(
   if (source.items.length === 0 && present.size === 0) {
     throw new MokvError('NOT_FOUND', `no keys found under ${source.name} or ${target.name}`);
   }
-  const desired = toTargetValues(target, source);
-  const changes = planChanges(desired, present);
-  return {
-    changes: [...changes, ...planPruning(desired, present)],
-    unchanged: desired.size - changes.length,
-  };
+  const desired = await toDesired(context, source, target);
+  const writes = planWrites(desired, present);
+  const { changes } = await planRemovals(context, desired, present, { prune: true });
+  return { changes: [...writes, ...changes], unchanged: desired.values.size - writes.length };
 }
 
-export interface CopyOptions {
+export interface CopyOptions extends RemovalOptions {
   /** Whether the source keys will be deleted. */
   readonly isRename: boolean;
   readonly overwrite?: boolean | undefined;
-  readonly prune?: boolean | undefined;
-  readonly replaceLists?: boolean | undefined;
-  readonly mergeLists?: boolean | undefined;
   /** False makes the copies permanent. */
   readonly ttl?: boolean | undefined;
 }
@@ -124,45 +121,20 @@ export async function planCopy(
   target: Tree,
   options: CopyOptions,
 ): Promise<Plan> {
-  const { isRename, overwrite, prune, replaceLists, mergeLists, ttl = true } = options;
-  const { items, readAtMs } = source;
-  const desired = toTargetValues(target, source);
-  const expiries = new Map(
-    items.map((item) => [
-      checkKey(toTargetKey(target, source, item.key)),
-      ttl ? localExpiryOf(item, readAtMs) : undefined,
-    ]),
-  );
-  const lists = findLists(
-    prune || mergeLists ? [] : desired.keys().map((key) => ({ key })),
-    target.prefix,
-  );
-  const present = await readTarget(context, target.prefix, desired, prune ? 'prune' : lists);
-  const writes = planWrites(desired, present, expiries);
-  checkOverwrites(writes, overwrite);
+  const { isRename, overwrite, prune, ttl = true } = options;
+  const expiryOf = (item: Item) => (ttl ? localExpiryOf(item, source.readAtMs) : undefined);
+  const desired = await toDesired(context, source, target, expiryOf);
+  const present = await readTarget(context, desired, prune);
+  checkOverwrites(planWrites(desired, present, true), overwrite);
   // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
   // source key is deleted.
-  const changes = isRename ? writes : writes.filter(hasEffect);
-  const unchanged = items.length - changes.length;
-  const extra = mergeLists ? [] : planPruning(desired, present);
-  if (prune || extra.length === 0) return { changes: [...changes, ...extra], unchanged };
-  if (!replaceLists) return { changes, unchanged, risks: checkInherited(lists, desired, present) };
-  const listed = extra.filter(({ key }) => enclosingLists(key, lists).length > 0);
-  return { changes: [...changes, ...listed], unchanged };
-}
-
-/**
- * Checks whether a list item would inherit fields from the item it overwrites. Unlike in `apply`, that is never certain,
- * because a folder with numbered keys may not really be a list.
- */
-function checkInherited(
-  lists: ReadonlySet<string>,
-  desired: Values,
-  present: ReadonlyMap<string, Item>,
-): Risk[] {
-  return checkLists(lists, desired, present)
-    .filter(({ check }) => check !== 'list-leftovers')
-    .map((risk) => ({ ...risk, check: 'inherited-fields' }));
+  const writes = planWrites(desired, present, isRename);
+  const { changes, risks } = await planRemovals(context, desired, present, options);
+  return {
+    changes: [...writes, ...changes],
+    unchanged: desired.values.size - writes.length,
+    risks,
+  };
 }
 
 function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {

@@ -1,8 +1,8 @@
 import { underPrefix } from '../../client/keys/key-range.ts';
-import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
-import { enclosingLists } from '../../shared/keys/lists.ts';
+import { enclosingLists, findLists } from '../../shared/keys/lists.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
 import { byVariableName, variableName } from '../../shared/keys/variable-names.ts';
 import { type Risk, refusal } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -10,34 +10,20 @@ import { noteKeys, type Reporter, type TreeContext } from '../context.ts';
 import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
 import type { FileContent } from '../formats/file-content.ts';
 import { isPermanent, readItems } from '../read-items.ts';
-import { checkLists } from './list-checks.ts';
-import {
-  changesValue,
-  hasEffect,
-  type Plan,
-  type PlannedChange,
-  planPruning,
-  planWrites,
-} from './plan.ts';
-import { readTarget } from './read-target.ts';
+import { type Plan, type PlannedChange, planWrites } from './plan.ts';
+import { planRemovals, type RemovalOptions } from './plan-removals.ts';
+import { fitToCluster, readTarget } from './read-target.ts';
 import { scanKeys } from './scan-keys.ts';
 import { checkSiblings, type SiblingOptions } from './sibling-trees.ts';
-import { findFormerLists, readExtraListKeys } from './stored-lists.ts';
 
-interface FilePlanOptions extends SiblingOptions {
-  /** Whether to delete the keys under the prefix that are not in the file. */
-  readonly prune?: boolean | undefined;
-  /** Whether to delete the stored keys of the file's lists that are not in the file. */
-  readonly replaceLists?: boolean | undefined;
-  /** Whether to keep those keys without checking them. */
-  readonly mergeLists?: boolean | undefined;
+interface FilePlanOptions extends SiblingOptions, RemovalOptions {
   /** Whether an empty file may prune all keys, and a missing value may clear a key. */
   readonly allowEmpty?: boolean | undefined;
 }
 
 export interface FilePlan extends Plan {
-  /** Warnings about how an export of the changed keys will differ from the file. */
-  readonly roundTripNotes?: readonly string[];
+  /** The written keys that an export will split at a slash in their name. */
+  readonly split?: readonly string[];
 }
 
 /** Compares the cluster with a file or directory, and plans the changes that make the cluster match it. */
@@ -47,73 +33,59 @@ export async function planFile(
   options: FilePlanOptions,
 ): Promise<FilePlan> {
   const { reporter } = context;
-  const { prune, replaceLists, mergeLists, allowEmpty } = options;
   await resolveVariables(context, file);
-  const stored = await readStored(context, file, options);
-  // Only an export says when its keys expire.
-  const isNeeded = file.expiries.size > 0 ? hasEffect : changesValue;
-  const written = planWrites(file.values, stored, file.expiries).filter(isNeeded);
-  await checkUpdates(reporter, file, written);
-  const deletes = prune || replaceLists;
-  const deleted = deletes ? await planDeletions(reporter, file, stored) : [];
+  // An export has no lists of its own, so they are found as in `copy -r`.
+  if (file.expiries.size > 0 && !file.isPartial) {
+    const keys = file.values.keys().map((key) => ({ key, valueType: file.types.get(key) }));
+    for (const list of findLists(keys, file.prefix)) file.lists.add(list);
+  }
+  const desired = await fitToCluster(context, file);
+  const stored = options.prune
+    ? await readTarget(context, desired, true)
+    : await readItems(context, [...desired.values.keys()]);
+  const written = planWrites(desired, stored);
+  const removals = await planRemovals(context, desired, stored, options);
+  const changes = [...written, ...(await withoutSkipped(reporter, file, removals.changes))];
+  const effective = changes.filter(({ isTypeOnly }) => !isTypeOnly);
+  const deleted = effective.filter(({ action }) => action === 'delete');
+  await checkUpdates(reporter, file, effective);
   checkPartialExport(file, deleted);
   checkNesting(file, deleted);
-  const changes = [...written, ...deleted];
   return {
     changes,
-    unchanged: file.values.size - written.length,
+    unchanged: desired.values.size - written.length,
     risks: [
       ...checkSiblings(file.prefix, changes, options),
-      ...(deletes || mergeLists ? [] : checkLists(file.lists, file.values, stored)),
-      ...(allowEmpty ? [] : checkEmptyInput(file, changes)),
+      ...removals.risks,
+      ...(options.allowEmpty ? [] : checkEmptyInput(file, effective)),
     ],
-    roundTripNotes: file.roundTripNotes(written.map(({ key }) => key)),
+    split: written.map(({ key }) => key).filter((key) => file.split.has(key)),
   };
 }
 
-/** Reads the keys that the plan may change, plus all stored items of the lists in the file. */
-async function readStored(
-  context: TreeContext,
-  file: FileContent,
-  { prune, replaceLists, mergeLists }: FilePlanOptions,
-): Promise<Map<string, Item>> {
-  const { prefix, values, lists } = file;
-  if (prune) return readTarget(context, prefix, values, 'prune');
-  const stored = await readItems(context, [...values.keys()]);
-  if (mergeLists) return stored;
-  // Look for stored lists that the file replaces with a scalar. Without `replaceLists`, check only new scalar keys, so
-  // that leftover list items aren't reported again after --merge-lists.
-  const candidates = [...values.keys()].filter(
-    (key) => (replaceLists || !stored.has(key)) && enclosingLists(key, lists).length === 0,
-  );
-  for (const list of await findFormerLists(context, values, candidates)) lists.add(list);
-  return new Map([...stored, ...(await readExtraListKeys(context, lists, values))]);
-}
-
 /**
- * Plans the deletions for `prune` or `replaceLists`. A key that appears in the file but is skipped (e.g. because its
- * value is null) is kept, along with its subtree. The exception is a skipped key inside a list, which is deleted
- * because its stored value may belong to the item previously at that index.
+ * Keeps a key that appears in the file but is skipped (e.g. because its value is null), along with its subtree. The
+ * exception is a skipped key inside a list, whose stored value may belong to the item previously at that index.
  */
-async function planDeletions(
+async function withoutSkipped(
   reporter: Reporter,
-  { values, skipped, lists }: FileContent,
-  stored: ReadonlyMap<string, Item>,
+  { skipped, lists }: FileContent,
+  deletions: readonly PlannedChange[],
 ): Promise<PlannedChange[]> {
-  const isKept = (key: string): boolean =>
+  const isKept = ({ key }: PlannedChange): boolean =>
     foldersOf(`${key}/`).some((folder) => skipped.has(folder.slice(0, -1))) &&
     enclosingLists(key, lists).length === 0;
-  const kept = [...stored.values()].filter(({ key }) => !values.has(key) && isKept(key));
-  await noteKeys(reporter, kept, 'not pruned: present in the file but skipped');
-  return planPruning({ has: (key) => values.has(key) || isKept(key) }, stored);
+  await noteKeys(reporter, deletions.filter(isKept), 'not pruned: present in the file but skipped');
+  return deletions.filter((change) => !isKept(change));
 }
 
 /** A program that fails produces an empty file, and a template with an unset variable a name without a value. */
 function checkEmptyInput(
-  { values, lists, blank }: FileContent,
+  { values, types, lists, blank }: FileContent,
   changes: readonly PlannedChange[],
 ): Risk[] {
-  const isEmpty = values.size + lists.size === 0;
+  const isEmpty =
+    lists.size === 0 && values.keys().every((key) => isMarker({ valueType: types.get(key) }));
   const lost = changes.flatMap((change) => {
     if (change.action === 'create' || isFolderKey(change.before, '')) return [];
     return isEmpty || blank.has(change.key) ? change.key : [];

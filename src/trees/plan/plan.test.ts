@@ -4,12 +4,17 @@ import type { Item, Operation } from '../../client/kv-api.ts';
 import {
   buildTransaction,
   type PlannedChange,
-  planChanges,
   planPruning,
+  planWrites,
   splitPlan,
 } from './plan.ts';
 
 const transactionsOf = (plan: PlannedChange[]) => splitPlan(plan, 128).map(buildTransaction);
+
+function planChanges(values: Map<string, Uint8Array>, current: Map<string, Item>) {
+  const desired = { prefix: '', values, types: new Map(), expiries: new Map() };
+  return planWrites({ ...desired, lists: new Set() }, current);
+}
 
 function item(key: string, value: string, leaseId = 0): Item {
   const revisions = { createRevision: 1, modRevision: 5, version: 2 };
@@ -29,7 +34,7 @@ const desired = new Map([
 describe('a plan', () => {
   it('creates missing keys, updates changed keys, and leaves the rest unchanged', () => {
     const before = item('b', 'old');
-    expect(planChanges(desired, itemsOf(before, item('c', '3'), item('x', '')))).toEqual([
+    expect(planChanges(desired, itemsOf(before, item('c', '3'), item('x', '')))).toMatchObject([
       { action: 'create', key: 'a', after: Buffer.from('1') },
       { action: 'update', key: 'b', before, after: Buffer.from('2') },
     ]);

@@ -1,6 +1,7 @@
 import type { Compare, Item, NamedKey, Operation, Transaction } from '../../client/kv-api.ts';
 import { byteStringOfText } from '../../shared/keys/byte-string.ts';
 import { limits } from '../../shared/keys/size-limits.ts';
+import { isMarker, type ValueType } from '../../shared/keys/value-type.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 
@@ -13,45 +14,58 @@ export interface Plan {
 }
 
 /** A change to one key. It applies only if the key still matches `before` or, for a create, is still absent. */
-export type PlannedChange = NamedKey &
-  (
+export type PlannedChange = NamedKey & {
+  /** The change only records a type, or adds or removes the marker of a folder that stays. */
+  readonly isTypeOnly?: boolean;
+} & (
     | ({ readonly action: 'create' } & PlannedWrite)
     | ({ readonly action: 'update'; readonly before: Item } & PlannedWrite)
     | { readonly action: 'delete'; readonly before: Item }
   );
 
+type PlannedDeletion = Extract<PlannedChange, { readonly action: 'delete' }>;
+
 interface PlannedWrite {
   readonly after: Uint8Array;
+  readonly valueType?: ValueType | undefined;
   /** The expiry time, if any, by `steadyTimeMs`, so time spent at the confirmation prompt doesn't extend the TTL. */
   readonly localExpiresAtMs?: number | undefined;
 }
 
-export type Values = ReadonlyMap<string, Uint8Array>;
-
-/** Returns the creates and updates needed to reach the desired values, sorted by key bytes. */
-export function planChanges(desired: Values, current: ReadonlyMap<string, Item>): PlannedChange[] {
-  return planWrites(desired, current).filter(changesValue);
+/** What a file or another tree says that the keys under a prefix should be. */
+export interface Desired {
+  readonly prefix: string;
+  readonly values: ReadonlyMap<string, Uint8Array>;
+  /** A key without an entry keeps its type, unless its value changes. */
+  readonly types: ReadonlyMap<string, ValueType | undefined>;
+  /** Each `localExpiresAtMs`. A key without an entry keeps its TTL, unless its value changes. */
+  readonly expiries: ReadonlyMap<string, number | undefined>;
+  /** The lists, as in `enclosingLists`. */
+  readonly lists: ReadonlySet<string>;
 }
 
-/** Plans a write of every desired key, which expires at its `localExpiresAtMs` in `expiries` or else is permanent. */
+/** Plans a write of each desired key that differs, or else of all with `rewrites`, sorted by key bytes. */
 export function planWrites(
-  desired: Values,
+  { values, types, expiries }: Desired,
   current: ReadonlyMap<string, Item>,
-  expiries?: ReadonlyMap<string, number | undefined>,
+  rewrites = false,
 ): PlannedChange[] {
-  const writes = Array.from(desired, ([key, after]): PlannedChange => {
+  const writes = [...values].flatMap(([key, after]): PlannedChange | [] => {
     const before = current.get(key);
-    const write = { key, after, localExpiresAtMs: expiries?.get(key) };
-    return before ? { action: 'update', before, ...write } : { action: 'create', ...write };
+    const write = { key, after, valueType: types.get(key), localExpiresAtMs: expiries.get(key) };
+    if (!before) return { action: 'create', ...write, isTypeOnly: isMarker(write) };
+    const update = { action: 'update', before, ...write } as const;
+    // A leased key with the same value keeps its lease.
+    const changesTtl =
+      expiries.has(key) &&
+      !before.leaseId &&
+      (before.expiresAtMs ?? write.localExpiresAtMs) !== undefined;
+    if (rewrites || changesTtl || changesValue(update)) return update;
+    return types.has(key) && before.valueType !== write.valueType
+      ? { ...update, isTypeOnly: true }
+      : [];
   });
   return sortByKey(writes);
-}
-
-/** Whether a write changes a key's value or TTL. A leased key with the same value keeps its lease. */
-export function hasEffect(change: PlannedChange): boolean {
-  if (change.action !== 'update' || changesValue(change)) return true;
-  const { before, localExpiresAtMs } = change;
-  return before.leaseId === 0 && (before.expiresAtMs ?? localExpiresAtMs) !== undefined;
 }
 
 export function changesValue(change: PlannedChange): boolean {
@@ -60,10 +74,10 @@ export function changesValue(change: PlannedChange): boolean {
 
 /** Plans the deletion of keys not in `desired`. Leased keys are left to expire with their leases. */
 export function planPruning(
-  desired: Pick<Values, 'has'>,
+  desired: Pick<ReadonlySet<string>, 'has'>,
   current: ReadonlyMap<string, Item>,
-): PlannedChange[] {
-  const changes: PlannedChange[] = [];
+): PlannedDeletion[] {
+  const changes: PlannedDeletion[] = [];
   for (const before of current.values()) {
     const { key, leaseId } = before;
     if (!desired.has(key) && leaseId === 0) changes.push({ action: 'delete', key, before });
@@ -131,13 +145,14 @@ function bytesOf(change: PlannedChange): number {
 function toOperation(change: PlannedChange): Operation {
   const { action, key, rawKey } = change;
   if (action === 'delete') return { type: 'delete', key, rawKey };
-  const { after: value, localExpiresAtMs } = change;
-  const ttl =
-    localExpiresAtMs === undefined ? {} : { ttlMs: Math.max(localExpiresAtMs - steadyTimeMs(), 1) };
-  return { type: 'set', key, rawKey, value, ...ttl };
+  const { after: value, valueType, localExpiresAtMs, isTypeOnly } = change;
+  const set = { type: 'set', key, rawKey, value, valueType } as const;
+  if (isTypeOnly && action === 'update') return { ...set, keepTtl: true };
+  if (localExpiresAtMs === undefined) return set;
+  return { ...set, ttlMs: Math.max(localExpiresAtMs - steadyTimeMs(), 1) };
 }
 
-function sortByKey(changes: PlannedChange[]): PlannedChange[] {
+function sortByKey<Change extends PlannedChange>(changes: Change[]): Change[] {
   return changes
     .map((change) => ({ change, bytes: byteStringOfText(change.key) }))
     .sort((a, b) => (a.bytes < b.bytes ? -1 : 1))

@@ -1,25 +1,37 @@
 import type { Item } from '../../client/kv-api.ts';
+import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
 import type { TreeContext } from '../context.ts';
 import { readAllItems, readItems } from '../read-items.ts';
-import type { Values } from './plan.ts';
-import { requireWholeLists } from './stored-lists.ts';
+import type { Desired } from './plan.ts';
+
+/** Removes the types and markers if the cluster cannot record them. */
+export async function fitToCluster(context: TreeContext, desired: Desired): Promise<Desired> {
+  const { client, call, reporter } = context;
+  const { values, types } = desired;
+  const typed = [...types.keys()].filter((key) => types.get(key));
+  if (typed.length === 0 || (await client.recordsValueTypes(call))) return desired;
+  await reporter.note(
+    `until its upgrade is complete, the cluster cannot record the type of ${formatKeyCount(typed)}`,
+  );
+  const plain = [...values].filter(([key]) => !isMarker({ valueType: types.get(key) }));
+  return { ...desired, values: new Map(plain), types: new Map() };
+}
 
 /**
  * Reads the tree that `desired` will be written to. The user must be able to read those keys, as the transaction
- * compares them, and the whole of `checked`: either these lists or, in order to prune it, the tree.
+ * compares them, and the whole tree in order to prune it.
  */
 export async function readTarget(
   context: TreeContext,
-  prefix: string,
-  desired: Values,
-  checked: ReadonlySet<string> | 'prune',
+  { prefix, values }: Desired,
+  prunes = false,
 ): Promise<Map<string, Item>> {
   let isRestricted = false;
   const items = await readAllItems(context, prefix, { onRestricted: () => (isRestricted = true) });
   if (!isRestricted) return items;
-  if (checked === 'prune') context.reporter.restricted({ prefix }, '--prune may miss some keys');
-  else await requireWholeLists(context, checked);
-  const unseen = [...desired.keys()].filter((key) => !items.has(key));
+  if (prunes) context.reporter.restricted({ prefix }, '--prune may miss some keys');
+  const unseen = [...values.keys()].filter((key) => !items.has(key));
   await readItems(context, unseen);
   return items;
 }

@@ -151,11 +151,11 @@ export function isRestorable(item: Item | undefined): boolean {
   return unexpired(item)?.leaseId === 0;
 }
 
-/** Compares values and expiration times. The latter may differ slightly, because a write can only specify a TTL. */
+/** Compares values, types and expiration times. The latter may differ slightly, because a write can only specify a TTL. */
 export function haveSameState(first: Item | undefined, second: Item | undefined): boolean {
   const [a, b] = [unexpired(first), unexpired(second)];
   const driftMs = Math.abs((a?.expiresAtMs ?? 0) - (b?.expiresAtMs ?? 0));
-  return haveSameValue(a, b) && driftMs <= clientSkewMsMax;
+  return haveSameValue(a, b) && a?.valueType === b?.valueType && driftMs <= clientSkewMsMax;
 }
 
 /** Compares the values too, because another cluster's backup may have the same revision by chance. */
@@ -172,8 +172,14 @@ function toPlannedChanges(step: RevertStep, readAtMs: number): PlannedChange[] {
   const rawKey = (before ?? step.wanted)?.rawKey;
   const wanted = unexpired(step.wanted);
   if (wanted === undefined) return before ? [{ action: 'delete', key, rawKey, before }] : [];
-  const { value: after, remainingMs } = wanted;
-  const write = { key, rawKey, after, localExpiresAtMs: remainingMs && readAtMs + remainingMs };
+  const { value: after, valueType, remainingMs } = wanted;
+  const write = {
+    key,
+    rawKey,
+    after,
+    valueType,
+    localExpiresAtMs: remainingMs && readAtMs + remainingMs,
+  };
   return [before ? { action: 'update', before, ...write } : { action: 'create', ...write }];
 }
 

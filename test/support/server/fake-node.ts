@@ -1,6 +1,9 @@
 import type { Command, CommandOutcome, RequestKey } from '../../../src/node/kv/commands/command.ts';
 import { encodeBatch } from '../../../src/node/kv/commands/command-codec.ts';
-import { findUnsupportedFeature } from '../../../src/node/kv/commands/command-versions.ts';
+import {
+  findUnsupportedFeature,
+  hasValueTypes,
+} from '../../../src/node/kv/commands/command-versions.ts';
 import type { History } from '../../../src/node/kv/history/history.ts';
 import type { Lease } from '../../../src/node/kv/leases.ts';
 import { defaultStateLimits } from '../../../src/node/kv/state-limits.ts';
@@ -87,7 +90,8 @@ export class FakeNode implements LocalNode {
 
   apply(command: Command): CommandOutcome {
     // Like a real single-node cluster, raise the cluster version when a command requires it.
-    if (findUnsupportedFeature(this.clusterVersion, command)) raiseVersion(this.#store);
+    if (findUnsupportedFeature(this.clusterVersion, command) || hasValueTypes(command))
+      raiseVersion(this.#store);
     const [outcome] = this.applyBatch([command]);
     if (outcome === undefined) throw new Error('a command without an outcome');
     return outcome;

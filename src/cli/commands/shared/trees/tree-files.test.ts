@@ -77,13 +77,7 @@ describe('with a cluster', () => {
   it('apply summarizes the changed keys that will not round-trip', async () => {
     const stdin = 'a:\nb: "5432"\nc: 1.10\nd: no\ne: {text/html: x}\nf: {0: x}\ng/h: 1';
     const { stderr } = await cluster.run('apply -', { stdin });
-    expect(stderr.split('mokv: export -o yaml will print ').slice(1)).toEqual([
-      '1 key ("a") as ""\n',
-      '1 key ("b") unquoted, as numbers or booleans\n',
-      '2 keys ("c", "d") quoted, as strings\n',
-      '1 key ("e/text/html") nested at each /\n',
-      '1 key ("f/0") as list items\n',
-    ]);
+    expect(stderr).toBe('mokv: export -o yaml will print 1 key ("e/text/html") nested at each /\n');
     expect((await cluster.run('apply -', { stdin })).stderr).toBe('');
   });
 
@@ -96,12 +90,5 @@ describe('with a cluster', () => {
     );
     cluster.setKeys({ 'p/db-host': '' });
     expect((await apply('DB_HOST=x')).stderr).toContain('both map to the variable DB_HOST');
-  });
-
-  it('apply reports items left over from a longer list', async () => {
-    cluster.setKeys({ 'l/0': 'a', 'l/1': 'b' });
-    expect((await cluster.run('apply -', { stdin: 'l: [b]' })).stderr).toContain(
-      '1 key ("l/1") [list-leftovers]',
-    );
   });
 });

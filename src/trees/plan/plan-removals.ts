@@ -1,0 +1,140 @@
+import type { Item } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
+import { formatKeyCount } from '../../shared/keys/key-samples.ts';
+import { enclosingLists, findLists } from '../../shared/keys/lists.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
+import type { TreeContext } from '../context.ts';
+import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
+import { readItems } from '../read-items.ts';
+import { type Desired, type Plan, planPruning } from './plan.ts';
+import { type Span, scanSpans } from './scan-keys.ts';
+
+export interface RemovalOptions {
+  /** Deletes the keys under the prefix that are not desired. */
+  readonly prune?: boolean | undefined;
+  /** Deletes those that are in a list. */
+  readonly replaceLists?: boolean | undefined;
+  /** Keeps them. */
+  readonly mergeLists?: boolean | undefined;
+}
+
+/**
+ * Plans the deletions that go with writing `desired`. Without an option, they replace the lists, and are a risk unless
+ * merging would give the same result. `stored` has the desired keys that exist or, with `prune`, the whole tree.
+ */
+export async function planRemovals(
+  context: TreeContext,
+  desired: Desired,
+  stored: ReadonlyMap<string, Item>,
+  options: RemovalOptions,
+): Promise<Required<Omit<Plan, 'unchanged'>>> {
+  const { values, lists } = desired;
+  const shape = shapeOf(desired);
+  const isDefined = (item: Item): boolean =>
+    isFolderKey(item, '') && (shape.folders.has(item.key) || values.has(item.key.slice(0, -1)));
+  // The input may have only some of the numbered keys that a marker describes.
+  const isOutdated = (marker: Item): boolean =>
+    !shape.numbered.has(marker.key) ||
+    (lists.has(marker.key) && !(options.mergeLists && marker.valueType === 'list'));
+  const extra = options.prune ? stored : await readExtra(context, desired, stored, options);
+  const changes = planPruning(values, extra).flatMap((change) => {
+    if (!isDefined(change.before)) return change;
+    if (isMarker(change.before) && (options.prune || isOutdated(change.before)))
+      return { ...change, isTypeOnly: true };
+    return options.prune ? change : [];
+  });
+  const lost = changes.filter(({ isTypeOnly }) => !isTypeOnly).map(({ key }) => key);
+  if (options.prune || options.replaceLists || lost.length === 0) return { changes, risks: [] };
+  const message = `replacing a list would delete ${formatKeyCount(lost)} that merging would keep`;
+  const hint = 'add --replace-lists to delete what the input omits, or --merge-lists to keep it';
+  return { changes, risks: [{ check: 'ambiguous-list', message, hint }] };
+}
+
+/** Returns the desired folders, and the starts of those that have a numbered key, as in `enclosingLists`. */
+function shapeOf({ values }: Desired) {
+  const keys = [...values.keys()];
+  const startsOf = (key: string) =>
+    Array.from(key.matchAll(/[/[](?=\d+([/\]]|$))/g), ({ index }) => key.slice(0, index + 1));
+  return { folders: new Set(keys.flatMap(foldersOf)), numbered: new Set(keys.flatMap(startsOf)) };
+}
+
+/**
+ * Reads the markers that may be outdated and, without `mergeLists`, the keys of the desired lists and of the stored lists
+ * that a value or a map replaces, as when `hosts: [a, b]` becomes `hosts: a`.
+ */
+async function readExtra(
+  context: TreeContext,
+  desired: Desired,
+  stored: ReadonlyMap<string, Item>,
+  { replaceLists, mergeLists }: RemovalOptions,
+): Promise<Map<string, Item>> {
+  const { prefix, values, lists } = desired;
+  // Only a new key changes the shape of the tree.
+  const keys = [...values.keys()].filter((key) => replaceLists || !stored.has(key));
+  const places = keys.flatMap((key) => [...foldersOf(`${key}/`), `${key}[`]);
+  const starts = new Set([...lists, ...places.filter(({ length }) => length > prefix.length)]);
+  const firsts = (await scanReadable(context, [...starts].map(spanOfFirstItem))).keys;
+  const markers = await readItems(
+    context,
+    firsts.filter((key) => starts.has(key) && key.endsWith('/')),
+  );
+  const extra = new Map([...markers].filter(([, item]) => isMarker(item)));
+  if (mergeLists) return extra;
+  const { numbered } = shapeOf(desired);
+  const candidates = new Set(
+    firsts.flatMap((key) =>
+      enclosingLists(key, starts).filter(
+        (start) => !numbered.has(start) && /^0(\/|\]|$)/.test(key.slice(start.length)),
+      ),
+    ),
+  );
+  const found = (await scanReadable(context, [...candidates].map(spanOfList))).keys;
+  const former = findLists([...found.map((key) => ({ key })), ...extra.values()], '');
+  const listed = await listKeys(context, lists.union(former.intersection(candidates)));
+  return new Map([
+    ...extra,
+    ...(await readItems(
+      context,
+      listed.filter((key) => !values.has(key)),
+    )),
+  ]);
+}
+
+/** Returns the lists' stored keys, including the value left over when `hosts: a` becomes `hosts: [a, b]`. */
+async function listKeys(context: TreeContext, lists: ReadonlySet<string>): Promise<string[]> {
+  const outermost = [...lists].filter((list) => enclosingLists(list, lists).length === 1);
+  const scalars = new Set(outermost.map((list) => list.slice(0, -1)).filter(Boolean));
+  const { keys, isComplete } = await scanReadable(context, [
+    ...outermost.map(spanOfList),
+    ...Array.from(scalars, (start) => ({ start, end: `${start}\0` })),
+  ]);
+  // A list can be checked or replaced only if the user can read all of its keys.
+  for (const prefix of isComplete ? [] : outermost) {
+    if (!(await scanReadable(context, [spanOfList(prefix)])).isComplete)
+      context.reporter.restricted({ prefix }, 'the list may keep old items or fields');
+  }
+  return keys.filter((key) => scalars.has(key) || enclosingLists(key, lists).length > 0);
+}
+
+function spanOfList(start: string): Span {
+  return { start, end: start.slice(0, -1) + (start.endsWith('/') ? '0' : '\\') };
+}
+
+/** Includes the marker. */
+function spanOfFirstItem(list: string): Span {
+  return list.endsWith('/')
+    ? { start: list, end: `${list}00` }
+    : { start: `${list}0]`, end: `${list}0^` };
+}
+
+/** Finds no keys if permission is denied. */
+async function scanReadable(context: TreeContext, spans: readonly Span[]) {
+  let isComplete = true;
+  const onRestricted = (): void => {
+    isComplete = false;
+  };
+  const scan = scanSpans(context, spans, { onRestricted });
+  const keys = await orFailure(scan, ['PERMISSION_DENIED']);
+  return keys instanceof MokvError ? { keys: [], isComplete: false } : { keys, isComplete };
+}
