@@ -58,7 +58,7 @@ const flags = [
   ),
   allowPartialFlag,
   flag('--keep-names', 'with -o env, preserve the case of names and only replace / with _'),
-  flag('--unquote-numbers', 'with -o yaml, print decimals such as 3.7 as numbers, not strings'),
+  flag('--unquote-numbers', 'with -o yaml, print untyped decimals such as 3.7 as numbers'),
   flag('--literal-keys', 'print folder keys as entries, and split Kubernetes labels at their /'),
 ];
 
