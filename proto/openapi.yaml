@@ -377,6 +377,12 @@ components:
             type: string,
             description: The Base64-encoded value. Replaces `value` if it is not valid UTF-8.,
           }
+        value_type:
+          {
+            type: string,
+            enum: [string, literal, binary, list, map],
+            description: Recorded by `mokv apply` if the value alone would be misread.,
+          }
         rev: { type: integer, format: int64, description: The revision of the last change. }
         create_rev: { type: integer, format: int64 }
         version: { type: integer, format: int64 }

@@ -201,7 +201,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
    */
   recordsValueTypes(options: CallOptions = {}): Promise<boolean> {
     return clientCall({ method: 'newChangeset' }, options, async (call) => {
-      const asked = this.#calls.unary(keysService.newChangeset, {}, callKinds.query, call);
+      const request = { checksValueTypes: true };
+      const asked = this.#calls.unary(keysService.newChangeset, request, callKinds.query, call);
       const response = await orFailure(asked, ['UNIMPLEMENTED', 'PERMISSION_DENIED']);
       return !(response instanceof MokvError) && response.recordsValueTypes;
     });

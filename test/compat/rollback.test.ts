@@ -62,8 +62,12 @@ async function rollBackThree({ version, program }: Release): Promise<void> {
   // One member is enough, whether it leads or follows.
   await restart(n3, currentProgram, hold);
   for (const node of [n2, n1]) await restart(node, currentProgram);
+  const client = cluster.client();
   for (const leader of [n2, n3]) {
     await cluster.makeLeader(leader);
+    expect(await client.recordsValueTypes()).toBe(false);
+    await client.set('typed', '1', { valueType: 'string', note: 'held' });
+    expect(await client.get('typed')).not.toHaveProperty('valueType');
     await untilChanges();
     await cluster.compact(leader);
     expect(await statusOf(leader)).toMatchObject({
@@ -89,6 +93,8 @@ async function rollBackThree({ version, program }: Release): Promise<void> {
   await cluster.makeLeader(n3);
   await untilChanges();
   expect((await statusOf(n3)).cluster).toEqual(before);
+  // The release would show a stored type as part of the note.
+  expect((await client.get('typed')).author?.note).toBe('held');
   expect((await load.finish()).wrong).toEqual([]);
 }
 

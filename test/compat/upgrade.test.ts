@@ -63,9 +63,12 @@ function manualUpgrades(): void {
     async () => {
       const sendOnce = () =>
         client.set('kept/once', Buffer.from('1'), {
+          // The release ignores the type, and the retry must still count as the same write.
+          valueType: 'string',
           requestId: { client: 'upgrade', sequence: 1 },
         });
       const once = await sendOnce();
+      expect(await client.recordsValueTypes()).toBe(false);
       await client.set('kept/ends', Buffer.from('2'), { ttlMs: 3_600_000 });
       // Ignore the remaining TTL, which decreases. The expiry time must not change.
       const keptItems = async () =>
@@ -80,6 +83,8 @@ function manualUpgrades(): void {
         await restart(node, currentProgram);
       }
       await untilOneCluster();
+      expect(await client.recordsValueTypes()).toBe(true);
+      await client.set('typed', '1', { valueType: 'string' });
       expect(await cluster.states()).toSatisfy(statesMatch);
       await cluster.restartAll();
       await expectHealthyLoad();
@@ -87,6 +92,7 @@ function manualUpgrades(): void {
       await expectEqualHashes();
       expect(await keptItems()).toEqual(kept);
       expect(await sendOnce()).toEqual(once);
+      expect(await client.get('typed')).toMatchObject({ valueType: 'string' });
       const ofRelease = { program: released.path };
       const follower = await cluster.follower();
       expect(await follower.run(['set', 'late', '3'], ofRelease)).toMatchObject({ code: 0 });
@@ -123,6 +129,8 @@ function manualUpgrades(): void {
       await cluster.makeLeader(other);
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
       await sendLongTransaction(other);
+      expect(await client.recordsValueTypes()).toBe(false);
+      await client.set('typed', '1', { valueType: 'string' });
       const applied = await other.run(['apply', '-'], { stdin: long });
       expect(applied.code, applied.stderr).toBe(0);
       await expectEqualHashes();

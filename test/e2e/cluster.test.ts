@@ -33,6 +33,13 @@ describe('three nodes', () => {
 
   afterAll(() => endCluster({ home, nodes }));
 
+  it('record value types from the start', async () => {
+    for (const node of nodes) {
+      await using client = await clientOf(home, node);
+      expect(await client.recordsValueTypes(within(30_000))).toBe(true);
+    }
+  });
+
   it('accept a write on any endpoint and serve it from all others', async () => {
     for (const [position, node] of nodes.entries()) {
       expect(await node.run(['set', `from-${position}`, 'x'])).toMatchObject({

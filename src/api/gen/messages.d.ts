@@ -3633,6 +3633,9 @@ export namespace mokv {
 
         /** Properties of a NewChangesetRequest. */
         interface INewChangesetRequest {
+
+            /** NewChangesetRequest checksValueTypes */
+            checksValueTypes?: (boolean|null);
         }
 
         /** Represents a NewChangesetRequest. */
@@ -3643,6 +3646,9 @@ export namespace mokv {
              * @param [properties] Properties to set
              */
             constructor(properties?: mokv.v1.INewChangesetRequest);
+
+            /** NewChangesetRequest checksValueTypes. */
+            checksValueTypes: boolean;
 
             /**
              * Creates a new NewChangesetRequest instance using the specified properties.

@@ -10120,6 +10120,7 @@ export const mokv = $root.mokv = (() => {
              * Properties of a NewChangesetRequest.
              * @memberof mokv.v1
              * @interface INewChangesetRequest
+             * @property {boolean|null} [checksValueTypes] NewChangesetRequest checksValueTypes
              */
 
             /**
@@ -10135,6 +10136,14 @@ export const mokv = $root.mokv = (() => {
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
                             this[keys[i]] = properties[keys[i]];
             };
+
+            /**
+             * NewChangesetRequest checksValueTypes.
+             * @member {boolean} checksValueTypes
+             * @memberof mokv.v1.NewChangesetRequest
+             * @instance
+             */
+            NewChangesetRequest.prototype.checksValueTypes = false;
 
             /**
              * Creates a new NewChangesetRequest instance using the specified properties.
@@ -10164,6 +10173,8 @@ export const mokv = $root.mokv = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
+                if (message.checksValueTypes != null && $Object.hasOwnProperty.call(message, "checksValueTypes"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.checksValueTypes);
                 return writer;
             };
 
@@ -10202,7 +10213,16 @@ export const mokv = $root.mokv = (() => {
                         _end = $undefined;
                         break;
                     }
-                    reader.skipType(tag & 7, _depth, tag);
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            message.checksValueTypes = reader.bool();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
                 }
                 if (length !== $undefined) {
                     if (reader.pos !== end)

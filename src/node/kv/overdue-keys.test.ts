@@ -7,6 +7,7 @@ import { scaledRuns } from '../../../test/support/run-length.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
 import { byteStringOfText as bytes } from '../../shared/keys/byte-string.ts';
 import type { Command, CommandOutcome, TransactionOperation } from './commands/command.ts';
+import { withoutValueTypes } from './commands/command-versions.ts';
 import { rangeOfKey, rangeOfPrefix } from './key-range.ts';
 import { decodeAuthor, type Stamp } from './stamp.ts';
 import type { Store } from './store.ts';
@@ -93,7 +94,9 @@ describe('a write that uses an overdue key', () => {
       const [store, reference] = [newStore(), newStore(clusterVersions.wallClock)];
       const expireAll = { type: 'expire', keysMax: 1000 } as const;
       for (const { timeMs, commands } of batches) {
-        for (const { request: _, ...command } of commands.filter(ignoresRevisions)) {
+        for (const { request: _, ...command } of commands
+          .filter(ignoresRevisions)
+          .map(withoutValueTypes)) {
           const expected = applyAt(reference, timeMs, expireAll, command).outcomes[1];
           expect(textOf(applyAt(store, timeMs, command).outcomes[0])).toBe(textOf(expected));
         }

@@ -107,6 +107,7 @@ function buildPeerStatus(
     acceptsHeartbeats: peer.acceptsHeartbeats,
     isResponsive: isResponsive(state, peer),
     isBlank: peer.isBlank,
+    clusterVersion: peer.clusterVersion,
     lagMs,
     isCurrent: isWithinLagLimit(state, lagMs),
     // A former leader, and whoever still follows it, count as up to date until its lease ends, within this margin.
@@ -231,6 +232,8 @@ export interface PeerStatus extends NodeFreshness {
   readonly isResponsive: boolean;
   /** Whether the peer reports that it started with an empty disk. Go mökv never does. */
   readonly isBlank: boolean;
+  /** The highest cluster version that the peer accepts, once it has responded. */
+  readonly clusterVersion?: number | undefined;
   /** The last reported elapsed time of the peer's in-flight disk write, or 0 if there is none. */
   readonly writingMs: number;
   /**

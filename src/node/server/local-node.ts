@@ -1,4 +1,5 @@
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
 import type { Command, CommandOutcome } from '../kv/commands/command.ts';
 import type { History, RevisionChange } from '../kv/history/history.ts';
 import type { Retention } from '../kv/retention/retention.ts';
@@ -11,7 +12,11 @@ import type { PinnedViews } from '../runtime/memory/pinned-views.ts';
 import type { MemoryPool } from '../runtime/memory/pool.ts';
 import type { StoreQuota } from '../runtime/memory/store-quota.ts';
 import type { Pacer } from '../runtime/pacer/pacer.ts';
+import { poll } from '../runtime/poll.ts';
 import type { Actor } from './actor.ts';
+
+/** How long a call waits for a new cluster to raise its version. */
+const versionWaitMs = 2000;
 
 /** The clock used for key expiry. */
 export interface StoreClock {
@@ -170,4 +175,15 @@ export function raisesVersionAlone(node: Pick<LocalNode, 'status'>): boolean {
 /** The cluster version that a new command can rely on. */
 export function usableClusterVersion(node: Pick<LocalNode, 'status' | 'summary'>): number {
   return raisesVersionAlone(node) ? clusterVersions.current : node.summary.clusterVersion;
+}
+
+/** Whether the cluster has this version. Waits briefly, unless a member is known to prevent the upgrade. */
+export async function reachesVersion(node: LocalNode, version: number): Promise<boolean> {
+  const verdict = await poll(scaleTimeout(versionWaitMs, node), () => {
+    if (usableClusterVersion(node) >= version) return true;
+    const { versionHolders, peers } = node.status().raft;
+    const hasOlderPeer = peers.some(({ clusterVersion = version }) => clusterVersion < version);
+    return hasOlderPeer || versionHolders.length > 0 ? false : undefined;
+  });
+  return verdict ?? false;
 }

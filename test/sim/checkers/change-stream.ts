@@ -1,6 +1,6 @@
 import { type api, mokv } from '../../../src/api/gen/messages.js';
 import type { KeyEvent } from '../../../src/node/kv/history/events.ts';
-import { decodeAuthor } from '../../../src/node/kv/stamp.ts';
+import { decodeAuthor, valueTypeOf } from '../../../src/node/kv/stamp.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import type { StateHistory } from './state-history.ts';
@@ -133,6 +133,7 @@ export class ChangeStream {
 
   #isSame(got: api.IItem | null | undefined, item: Item | undefined): boolean {
     if (!got || !item) return !got && !item;
+    if ((got.valueType ?? 0) !== valueTypeOf(item.stamp)) return false;
     const value = Buffer.from(got.value ?? []).toString('latin1');
     return (
       got.modRevision === item.modRevision &&

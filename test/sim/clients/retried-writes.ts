@@ -4,7 +4,7 @@ import type { Answer, Call, Expected } from '../history.ts';
 import type { Profile } from '../profile.ts';
 import type { Rng } from '../rng.ts';
 import { keyOf } from './answers.ts';
-import { unrecordedCommand } from './unrecorded-command.ts';
+import { typeOf, unrecordedCommand } from './unrecorded-command.ts';
 
 const limits = {
   /** Short enough that all keys expire soon after the last write, so the cluster is idle when the run ends. */
@@ -57,7 +57,7 @@ export class RetriedWrites {
     if (number % 2 === 1 && rng.chance(0.3)) {
       return { command: { type: 'delete', key: keyOf(key) }, call: { type: 'delete', key } };
     }
-    const command = { type: 'set', key: keyOf(key), value: bytes } as const;
+    const command = { type: 'set', key: keyOf(key), value: bytes, ...typeOf(value) } as const;
     return { command, call: { type: 'set', key, value } };
   }
 

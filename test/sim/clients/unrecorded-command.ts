@@ -43,6 +43,12 @@ export function retentionCommand(rng: Rng): Command {
   };
 }
 
+/** Gives most values a type that is derived from their text. */
+export function typeOf(value: string): { readonly valueType?: number } {
+  const valueType = Buffer.from(value).reduce((sum, byte) => sum + byte, 0) % 4;
+  return valueType === 0 ? {} : { valueType };
+}
+
 function operations(rng: Rng, value: string): readonly TransactionOperation[] {
   const count = rng.integer(0, limits.operationsMax);
   return Array.from({ length: count }, (_, position) => operation(rng, `${value}${position}`));
@@ -52,7 +58,13 @@ function operation(rng: Rng, value: string): TransactionOperation {
   const key = nextKey(rng);
   switch (rng.pick(['set', 'set', 'get', 'delete', 'deleteRange'] as const)) {
     case 'set':
-      return { type: 'set', key, value: Buffer.from(value, 'latin1'), returnPrevious: true };
+      return {
+        type: 'set',
+        key,
+        value: Buffer.from(value, 'latin1'),
+        returnPrevious: true,
+        ...typeOf(value),
+      };
     case 'get':
       return { type: 'get', key };
     case 'delete':

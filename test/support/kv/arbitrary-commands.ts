@@ -69,6 +69,7 @@ const set = {
   type: fc.constant('set' as const),
   key,
   value,
+  valueType: fc.integer({ min: 1, max: 5 }),
   ttlMs,
   keepTtl: fc.constant(true),
   leaseId: fc.integer({ min: 1, max: 4 }),

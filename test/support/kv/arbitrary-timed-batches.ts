@@ -57,6 +57,7 @@ const overlappingWrite: fc.Arbitrary<Command> = fc.oneof(
       type: fc.constant('set' as const),
       key: fewKeys,
       value,
+      valueType: fc.integer({ min: 1, max: 5 }),
       condition,
       ttlMs: fc.integer({ min: 1, max: 60_000 }),
       keepTtl: fc.constant(true),

@@ -8,10 +8,11 @@ import { contains, type KeyRange, resolveRangeSpec } from '../../../src/node/kv/
 import { isGap } from '../../../src/node/kv/retention/retained-record.ts';
 import { retainedViewAt } from '../../../src/node/kv/retention/retained-view.ts';
 import { encodeKeys } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
-import { decodeAuthor } from '../../../src/node/kv/stamp.ts';
+import { decodeAuthor, stripValueType, valueTypeOf } from '../../../src/node/kv/stamp.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 import { emptyState, type StoreView } from '../../../src/node/kv/store-state.ts';
+import { operationsOf } from '../../../src/node/kv/transaction.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import { BackupReader } from '../../../src/node/server/administration/backup-reader.ts';
 import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
@@ -93,7 +94,8 @@ export class PastModel {
     assert.deepEqual(events.stamp && decodeAuthor(events.stamp), author);
     for (const event of events) {
       const { key, item } = event;
-      if (item) assert.equal(item.stamp, events.stamp);
+      if (item) assert.equal(stripValueType(item.stamp), events.stamp);
+      checkValueType(command, event, at);
       if ('increment' in command) {
         const before = BigInt(`${this.#itemAt(key, revision)?.value ?? 0}`);
         assert.equal(item?.value, `${before + command.increment}`);
@@ -139,6 +141,20 @@ export class PastModel {
   }
 }
 
+function checkValueType(command: AcceptedCommand, { key, item, previous }: KeyEvent, at: Moment) {
+  if (item === undefined) return;
+  const writes = command.type === 'txn' ? operationsOf(command) : [command];
+  const given = writes.flatMap((one) =>
+    one.type === 'set' && one.key === key ? [one.valueType ?? 0] : [],
+  );
+  const mayKeep = writes.some(
+    (one) => one.type === 'touch' || (one.type === 'set' && one.keepValue),
+  );
+  const possible = mayKeep ? [...given, valueTypeOf(previous?.stamp)] : given;
+  const allowed = at.clusterVersion >= clusterVersions.valueTypes ? possible : [0];
+  assert(allowed.includes(valueTypeOf(item.stamp)), `${key} has the wrong value type`);
+}
+
 export function resultOf<Result>(steps: Iterator<void, Result>): Result {
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
@@ -164,7 +180,7 @@ export function restoreOf(view: StoreView): readonly [stage: Command, finish: Co
   ];
 }
 
-/** Checks that backup and restore preserve values, authors, retention rules and retained versions. */
+/** Checks that backup and restore preserve values, types, authors, retention rules and retained versions. */
 export function checkBackup(view: StoreView): StoreView {
   const store = newStore();
   store.apply({ index: 1, data: encodeBatch(1, restoreOf(view)) });

@@ -61,7 +61,7 @@ export class StoreModel {
     this.#firstOpen.set(client, firstOpen);
     if (sequence < firstOpen) return { type: 'requestForgotten' };
     const id = JSON.stringify([client, sequence]);
-    const text = JSON.stringify(rest);
+    const text = JSON.stringify(rest, (name, field) => (name === 'valueType' ? undefined : field));
     const known = this.#answered.get(id);
     if (known !== undefined) {
       return known.command === text ? known.outcome : { type: 'requestReused' };

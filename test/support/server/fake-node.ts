@@ -60,6 +60,7 @@ export class FakeNode implements LocalNode {
   proposal: (command: Command) => Promise<CommandOutcome> = async (command) => this.apply(command);
   readonly listeners = new Set<ChangeListener>();
   #store = new Store();
+  #versionHolders: readonly string[] = [];
 
   #viewsIn(pool: MemoryPool): PinnedViews {
     const ports = {
@@ -90,8 +91,8 @@ export class FakeNode implements LocalNode {
 
   apply(command: Command): CommandOutcome {
     // Like a real single-node cluster, raise the cluster version when a command requires it.
-    if (findUnsupportedFeature(this.clusterVersion, command) || hasValueTypes(command))
-      raiseVersion(this.#store);
+    const isNew = findUnsupportedFeature(this.clusterVersion, command) || hasValueTypes(command);
+    if (isNew && this.#versionHolders.length === 0) raiseVersion(this.#store);
     const [outcome] = this.applyBatch([command]);
     if (outcome === undefined) throw new Error('a command without an outcome');
     return outcome;
@@ -171,6 +172,12 @@ export class FakeNode implements LocalNode {
     return this.#store.clusterVersion;
   }
 
+  /** Raises the cluster version to `version` and keeps it there, as hold-version does. */
+  holdVersion(version: number): void {
+    raiseVersion(this.#store, version);
+    this.#versionHolders = [this.id];
+  }
+
   limitStore(bytesMax: number): void {
     this.quota = fixedQuota(() => this.#store, bytesMax);
   }
@@ -229,6 +236,7 @@ export class FakeNode implements LocalNode {
       role: this.hasLeader ? 'leader' : 'candidate',
       ...healthyNodeFields,
       ...this.freshness,
+      versionHolders: this.#versionHolders,
       isBlank: false,
       isRemoved: false,
       term: this.term,

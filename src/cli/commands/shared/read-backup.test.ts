@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeEach, expect, it } from 'vitest';
 import { nodeForFile } from '../../../../test/support/cli/command-node.ts';
+import { runCommand } from '../../../../test/support/cli/command-run.ts';
 import { mokv } from '../../../api/gen/messages.js';
 import { lengthBytes } from '../../../api/record-splitter.ts';
 import { encodeSnapshotFile } from '../../../api/snapshot-file.ts';
@@ -55,6 +56,24 @@ it('imports the keys of a backup with their TTL, except for leased ones', async 
   expect((await node.run('import -', { stdin })).stderr).toContain('1 key ("lock") skipped');
   expect(await node.kv.find('lock')).toBeUndefined();
   expect((await node.kv.find('session'))?.remainingMs).toBeGreaterThan(hourMs / 2);
+});
+
+it('has value types, also after an offline restore and save', async () => {
+  await node.kv.set('pin', '0482', { valueType: 'string' });
+  const [typed, again] = [join(dir, 'typed.snap'), join(dir, 'again.snap')];
+  await node.run(`snapshot save ${typed}`);
+  const data = (...words: string[]) =>
+    runCommand(['data', ...words, '--data-dir', join(dir, 'data')], { environment: { home: dir } });
+  expect(await data('restore', typed, '--node-name', 'n7')).toMatchObject({ exit: 0 });
+  await data('save', again);
+  const results = [
+    await node.run('get pin -j'),
+    await data('export'),
+    await node.run(`export --from-backup ${again}`),
+  ];
+  expect(results.map(({ stdout }) => JSON.parse(stdout).value_type)).toEqual(
+    Array(3).fill('string'),
+  );
 });
 
 it.each([

@@ -1,4 +1,5 @@
 import * as zod from 'zod';
+import { valueTypes } from '../../../shared/keys/value-type.ts';
 
 /** The subset of zod that the schemas use, so that the bundler can tree-shake the rest. */
 const z = {
@@ -72,6 +73,10 @@ const revisionSchema = z.number().describe('cluster revision, incremented by eac
 
 /** The metadata of a key. */
 const metaShape = {
+  value_type: z
+    .enum(valueTypes)
+    .optional()
+    .describe('recorded by apply if the value alone would be misread'),
   rev: z.number().optional().describe('revision at which the key was last modified'),
   create_rev: z.number().optional().describe('revision at which the key was created'),
   version: z.number().optional().describe('per-key version, starting at 1 on creation'),

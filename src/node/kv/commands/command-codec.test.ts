@@ -39,7 +39,15 @@ describe('the mökv formats', () => {
       hex(encodeSingle({ type: 'set', key: byteStringOfText('a'), value: Buffer.from('b') })),
       hex(encodeSingle({ type: 'set', key: byteStringOfText('ä'), value: Buffer.alloc(0) })),
       hex(encodeSingle({ type: 'delete', key: byteStringOfText('a') })),
-    ]).toEqual(['000a0161120162', '000a02c3a4', '010a0161']);
+      hex(
+        encodeSingle({
+          type: 'set',
+          key: byteStringOfText('a'),
+          value: Buffer.from('b'),
+          valueType: 1,
+        }),
+      ),
+    ]).toEqual(['000a0161120162', '000a02c3a4', '010a0161', '000a0161120162']);
   });
 
   it('are the messages of its client API behind a type byte', async () => {
@@ -75,7 +83,7 @@ describe('the mökv formats', () => {
     await fc.assert(
       fc.property(arbitraryAnyCommand, (command) => {
         const keys = Object.keys(command).filter(
-          (name) => !['type', 'key', 'value'].includes(name),
+          (name) => !['type', 'key', 'value', 'valueType'].includes(name),
         );
         const isPlain = ['set', 'delete'].includes(command.type) && keys.length === 0;
         expect(fitsSingle(command)).toBe(isPlain);
@@ -116,6 +124,20 @@ describe('a batch', () => {
     const set = { type: 'set', key, value: Buffer.from('a'), keepTtl: false, request } as const;
     const [read] = decodeCommands(encodeBatch(1, [set])).commands;
     expect(read).toMatchObject({ request: { commandHash: 8561213532128312 } });
+  });
+
+  it('leaves value types out of the hash, so that a retry matches what an older leader logged', () => {
+    const request = { client: key, sequence: 1, firstOpen: 0 };
+    const requestsOf = (type: { valueType?: number }) => {
+      const set = { type: 'set', key, value: Buffer.from('1'), ...type } as const;
+      const txn = { type: 'txn', compares: [], success: [set], failure: [set] } as const;
+      const batch = encodeBatch(1, [
+        { ...set, request },
+        { ...txn, request },
+      ]);
+      return decodeCommands(batch).commands.map((read) => read.type !== 'rejected' && read.request);
+    };
+    expect(requestsOf({ valueType: 1 })).toEqual(requestsOf({}));
   });
 
   it('copies its keys out of the entry', () => {

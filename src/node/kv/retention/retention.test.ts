@@ -39,7 +39,15 @@ const write: fc.Arbitrary<Write> = fc.oneof(
       .tuple(
         key,
         fc.constantFrom('', '1', '2', 'x', 'y'.repeat(2040), 'z'.repeat(3000)),
-        fc.constantFrom({}, {}, {}, { ttlMs: 20 }, { leaseId: 1 }, { increment: 3n }),
+        fc.constantFrom(
+          {},
+          {},
+          { valueType: 1 },
+          { valueType: 2 },
+          { ttlMs: 20 },
+          { leaseId: 1 },
+          { increment: 3n },
+        ),
       )
       .map(([name, value, options]) => ({ ...set(name, value), ...options })),
   },

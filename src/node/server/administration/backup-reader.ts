@@ -72,8 +72,8 @@ export class BackupReader {
   /** Running totals for the keys read so far. */
   readonly items: Summary = { ...emptySummary };
   /**
-   * Whether restore batches may contain keys in their encoded backup form. Older cluster versions do not support this,
-   * so each key must be decoded for them.
+   * Whether restore batches may contain keys in their encoded backup form. For an older cluster version, each key is
+   * decoded, so that what the version lacks can be removed.
    */
   hasRecords = true;
   readonly #record = new KeyRecord();

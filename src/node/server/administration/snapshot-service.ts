@@ -9,9 +9,11 @@ import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
 import { addFootprints, estimateMinFootprint, withLeases } from '../../kv/footprint.ts';
+import { decodeRetained, encodeVersion } from '../../kv/retention/retained-record.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
+import { stripValueType } from '../../kv/stamp.ts';
 import type { RestoredAccess, Subjects } from '../../kv/subjects.ts';
 import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
@@ -210,7 +212,7 @@ class Restore {
     // case it is a lagging follower.
     if (!dryRun || withUsers) await node.readBarrier();
     this.#version = usableClusterVersion(node);
-    this.#backup.hasRecords = this.#version >= clusterVersions.records;
+    this.#backup.hasRecords = this.#version >= clusterVersions.valueTypes;
     if (withUsers && this.#version < clusterVersions.users)
       throw clusterVersionError('users and roles', node.status().raft.versionHolders);
     if (size)
@@ -329,9 +331,11 @@ class Restore {
     this.#checkQuota(this.#count(batch));
     if (this.isDryRun) return;
     const keys = batch.keys.map((key) => downgradeKey(this.#version, key));
+    const kept = batch.kept.map((record) => downgradeKept(this.#version, record));
     await this.#staging;
     if (this.#hasLeaderChanged) throw interruptedError('the leader changed');
-    this.#staging = this.#step({ type: 'stageRestore', restoreId: this.#id, ...batch, keys }).then(
+    const stage = { type: 'stageRestore', restoreId: this.#id, ...batch, keys, kept } as const;
+    this.#staging = this.#step(stage).then(
       () => {
         this.#stagedTerm ??= this.#node.term;
       },
@@ -364,10 +368,18 @@ function readSize({ shortItems, longItems, storeBytes }: mokv.v1.IBackupSize): B
 
 /** Strips the key metadata that the cluster version cannot restore. */
 function downgradeKey(clusterVersion: number, staged: StagedKey): StagedKey {
-  if (clusterVersion >= clusterVersions.authors) return staged;
+  if (clusterVersion >= clusterVersions.valueTypes) return staged;
+  if (clusterVersion >= clusterVersions.authors)
+    return { ...staged, stamp: stripValueType(staged.stamp) };
   const { stamp: _, ...withVersion } = staged;
   const { createRevision: __, version: ___, ...plain } = withVersion;
   return clusterVersion >= clusterVersions.longRun ? withVersion : plain;
+}
+
+function downgradeKept(clusterVersion: number, record: Uint8Array): Uint8Array {
+  const kept = clusterVersion < clusterVersions.valueTypes && decodeRetained(record);
+  if (!(kept && 'item' in kept)) return record;
+  return encodeVersion({ ...kept, item: { ...kept.item, stamp: stripValueType(kept.item.stamp) } });
 }
 
 /** The retryable error for a restore that was interrupted before it changed the store. */

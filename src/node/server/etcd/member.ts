@@ -1,26 +1,19 @@
 import { etcdserverpb as pb } from '../../../api/gen/etcd.js';
 import { StrictReader } from '../../../api/strict-reader.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
-import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import { notLeaderError } from '../../../shared/cluster/leader-errors.ts';
 import { heldVersionError } from '../../../shared/cluster/version-hold.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { sha256Of } from '../../../shared/sha256.ts';
-import { poll } from '../../runtime/poll.ts';
 import type { ClusterUsers } from '../access/users/cluster-users.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import type { MessageParts } from '../grpc/message-frames.ts';
 import type { ServedCall } from '../grpc/served-call.ts';
 import type { LocalNode } from '../local-node.ts';
-import { propose, raisesVersionAlone } from '../local-node.ts';
+import { propose, reachesVersion } from '../local-node.ts';
 import type { Consistency } from '../store/store-reads.ts';
 import type { StoreService } from '../store/store-service.ts';
 import { etcdMethod } from './method.ts';
-
-const limits = {
-  /** How long a call waits for a new cluster to reach the cluster version that the etcd API requires. */
-  versionMs: 2000,
-} as const;
 
 /**
  * etcd's LeaseTimeToLive method. A follower also sends it as a no-op request, to trigger the leader's lazy
@@ -160,20 +153,13 @@ export class Member {
   /** Waits for the cluster version to support the etcd API. A single-node cluster upgrades on demand instead. */
   async #waitForUpgrade(): Promise<void> {
     const { node } = this.#context;
-    if (raisesVersionAlone(node) || node.summary.clusterVersion >= clusterVersions.etcd) return;
+    if (await reachesVersion(node, clusterVersions.etcd)) return;
     const held = heldVersionError(
       'CONDITION_FAILED',
       'the etcd API',
       node.status().raft.versionHolders,
     );
     if (held !== undefined) throw held;
-    if (
-      await poll(
-        scaleTimeout(limits.versionMs, node),
-        () => node.summary.clusterVersion >= clusterVersions.etcd || undefined,
-      )
-    )
-      return;
     throw new MokvError('CONDITION_FAILED', 'not all cluster members support the etcd API', {
       hint: "every member must be up and run this version of mokv; check them with 'mokv status'",
     });

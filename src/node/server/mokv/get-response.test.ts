@@ -8,7 +8,7 @@ import {
 } from '../../../shared/keys/byte-string.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { sliceStored } from '../../../shared/keys/stored-bytes.ts';
-import { encodeStamp, type Stamp, stampBytesMax } from '../../kv/stamp.ts';
+import { addValueType, encodeStamp, type Stamp, stampBytesMax } from '../../kv/stamp.ts';
 import type { Found } from '../store/store-reads.ts';
 import { encodeGetResponse } from './get-response.ts';
 import { toGetResponse } from './responses.ts';
@@ -19,8 +19,14 @@ const optional = <Value>(value: fc.Arbitrary<Value>) => fc.option(value, { nil: 
 const text = fc.string({ unit: 'grapheme', size: 'medium' });
 const bytes = text.map(byteStringOfText);
 const stamp = fc
-  .tuple(number, fc.record({ user: optional(bytes), note: optional(bytes), changeset: bytes }))
-  .map(([timeMs, author]) => encodeStamp(timeMs, author));
+  .tuple(
+    number,
+    fc.record({ user: optional(bytes), note: optional(bytes), changeset: bytes }),
+    fc.nat(5),
+  )
+  .map(([timeMs, author, type]) =>
+    type ? addValueType(encodeStamp(timeMs, author), type) : encodeStamp(timeMs, author),
+  );
 const value = fc
   .tuple(fc.uint8Array({ maxLength: 8 }), fc.constantFrom(1, 30, 3000))
   .map(([some, times]) => Buffer.from(byteStringOf(some).repeat(times), 'latin1'))

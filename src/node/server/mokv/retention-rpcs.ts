@@ -10,8 +10,7 @@ import { isGap, type RetainedVersion } from '../../kv/retention/retained-record.
 import type { Item } from '../../kv/tree/items.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
 import { type Rpc, serverStream, unary } from '../grpc/rpc.ts';
-import type { StoreClock } from '../local-node.ts';
-import { usableClusterVersion } from '../local-node.ts';
+import { reachesVersion, type StoreClock, usableClusterVersion } from '../local-node.ts';
 import { namedRange } from '../store/key-access.ts';
 import { toAuditObject } from '../store/key-audit.ts';
 import type { Listing } from '../store/listing.ts';
@@ -34,16 +33,23 @@ const limits = {
 export function retentionRpcs(store: StoreService): Rpc[] {
   const { node, retention } = store;
   const requires = { type: 'cluster', actions: ['admin'] } as const;
+  // Only the leader knows whether a lower version is about to be raised.
+  const needsLeader = ({ checksValueTypes }: mokv.v1.NewChangesetRequest): boolean =>
+    checksValueTypes && usableClusterVersion(node) < clusterVersions.valueTypes;
   return [
     unary({
       method: keysService.newChangeset,
       requires: { type: 'anyGrant' },
-      // A changeset ID embeds a revision that is a lower bound for the revisions of the changeset's writes. A lagging
-      // node's revision is still a valid lower bound, so no read barrier is needed.
-      handle: () => ({
-        id: formatChangesetId(node.summary.revision, randomBytes(3).toString('base64url')),
-        recordsValueTypes: usableClusterVersion(node) >= clusterVersions.valueTypes,
-      }),
+      onLeader: needsLeader,
+      isIdempotent: true,
+      handle: async (request) => {
+        if (needsLeader(request)) await node.readBarrier();
+        // A changeset ID embeds a revision that is a lower bound for the revisions of the changeset's writes. A lagging
+        // node's revision is still a valid lower bound, so it needs no read barrier.
+        const id = formatChangesetId(node.summary.revision, randomBytes(3).toString('base64url'));
+        if (!request.checksValueTypes) return { id };
+        return { id, recordsValueTypes: await reachesVersion(node, clusterVersions.valueTypes) };
+      },
     }),
     serverStream({
       method: keysService.versions,

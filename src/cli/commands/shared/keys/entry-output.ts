@@ -64,6 +64,7 @@ function toRecord(entry: ListedEntry, run: Run<EntryOutputOptions>): KeyRecord {
     ...(options.values && valueFields(value)),
     // Go mökv servers have no revisions.
     ...(options.hasRevision && {
+      value_type: entry.meta?.valueType,
       rev: entry.meta?.modRevision || undefined,
       expires_at_ms: entry.meta?.expiresAtMs,
     }),
