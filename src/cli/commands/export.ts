@@ -8,7 +8,7 @@ import { sh } from '../../shared/text/hint.ts';
 import { jsonText, quoted } from '../../shared/text/quoted.ts';
 import { shellWord } from '../../shared/text/shell-word.ts';
 import { noteKeys } from '../../trees/context.ts';
-import { formatEnv } from '../../trees/formats/env-file.ts';
+import { formatEnv, formatShell } from '../../trees/formats/env-file.ts';
 import { formatYaml } from '../../trees/formats/format-yaml.ts';
 import { readKeyNames, readNamedKeys } from '../../trees/formats/read-go-keys.ts';
 import { withoutLeased, withRemainingTtl } from '../../trees/read-items.ts';
@@ -57,7 +57,7 @@ const flags = [
     'with --from-backup, include expired keys, and keys with a TTL that may be locks',
   ),
   allowPartialFlag,
-  flag('--keep-names', 'with -o env, preserve the case of names and only replace / with _'),
+  flag('--keep-names', 'with -o env or sh, preserve the case of names and only replace / with _'),
   flag('--unquote-numbers', 'with -o yaml, print untyped decimals such as 3.7 as numbers'),
   flag('--literal-keys', 'print folder keys as entries, and split Kubernetes labels at their /'),
 ];
@@ -71,15 +71,17 @@ export const command = defineCommand({
     'mokv export app/ -o yaml > app.yaml',
     'mokv export app/ --at 1h > before.ndjson',
     'mokv export app/ -o env > .env',
+    'vars=$(mokv export app/ -o sh) && eval "$vars"',
     'mokv export app/ --from-backup backup.snap',
   ],
   exitCodes: [0, 1, 2, 3, 4, 5, 6, 8],
   notes: `All keys are read at one revision. A failed export ends with a line that apply and import reject.
 Leased keys (locks, elections) are exported with their lease_id and skipped by import.
--o yaml and -o env omit metadata and strip the prefix, for use with 'mokv apply --prefix'.`,
+-o yaml and -o env omit metadata and strip the prefix, for use with 'mokv apply --prefix'.
+-o env rejects a value that .env parsers read differently. -o sh, for shells, takes any but a NUL.`,
   arguments: [prefixArgument],
   flags,
-  formats: ['json', 'ndjson', 'yaml', 'env'],
+  formats: ['json', 'ndjson', 'yaml', 'env', 'sh'],
   connection: 'transfer',
   // One JSON document per key.
   schema: exportSchema,
@@ -92,7 +94,7 @@ type Print = (item: Item, isPartial: boolean) => Promise<unknown> | undefined;
 
 async function exportKeys(run: Run<typeof flags>, argument: string | undefined): Promise<void> {
   const { output, prefix: literalPrefix } = run.options;
-  if (output === 'yaml' || output === 'env') {
+  if (output === 'yaml' || output === 'env' || output === 'sh') {
     return printExportDocument(run, async () => {
       const { prefix = '' } = parsePrefixSelection(argument, run.options).range;
       if (literalPrefix === undefined && endsMidSegment(prefix))
@@ -220,7 +222,8 @@ async function formatTreeDocument(
       hint: 'use --match to exclude the key',
     });
   }
-  const format = run.options.output === 'yaml' ? formatYaml : formatEnv;
+  const { output } = run.options;
+  const format = output === 'yaml' ? formatYaml : output === 'sh' ? formatShell : formatEnv;
   const onNote = (note: string, hint: string): void => void printNote(run, note, hint);
   const text = format(items, prefix, { ...run.options, onNote });
   const expiring = items.filter(({ expiresAtMs }) => expiresAtMs);

@@ -138,7 +138,8 @@ export interface Run<Own = unknown> extends CommandContext {
 
 type OwnOptions<Own> = Own extends Option | readonly Option[] ? OptionsOf<Own> : Own;
 
-export type OutputFormat = 'plain' | 'table' | 'json' | 'ndjson' | 'name' | 'raw' | 'yaml' | 'env';
+export type OutputFormat =
+  'plain' | 'table' | 'json' | 'ndjson' | 'name' | 'raw' | 'yaml' | 'env' | 'sh';
 
 export interface OutputOptions {
   /** If undefined, the command picks a default, which may depend on whether stdout is a terminal. */

@@ -3,6 +3,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
 import { positionAt } from '../../shared/formats/text.ts';
 import { KeyTally } from '../../shared/keys/key-samples.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
 import {
   byVariableName,
   describeRenamed,
@@ -11,49 +12,79 @@ import {
   verbatimName,
 } from '../../shared/keys/variable-names.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { shellWord } from '../../shared/text/shell-word.ts';
 import { emptyKeyComments, isFolderKey, type Leaf } from './empty-keys.ts';
 import type { FileContent } from './file-content.ts';
 import { type ExportOptions, envAssignment, type FileOptions } from './file-format.ts';
 import { Interpolator, unescapedNote } from './interpolation.ts';
 
-/**
- * Prefix of the comment that records a variable's original key, since `DB_HOST` could come from `db/host` or `db-host`.
- */
+/** Starts the comment that records a variable's key, since `DB_HOST` could come from `db/host` or `db-host`. */
 const keyComment = '# key: ';
 
-/** Formats keys as a .env file that a shell can also source. */
-export function formatEnv(
-  items: readonly Leaf[],
-  prefix: string,
-  { keepNames, literalKeys, onNote }: ExportOptions = {},
-): string {
-  const isComment = (item: Leaf): boolean => !literalKeys && isFolderKey(item, prefix);
-  const folders = items.filter(isComment);
-  const variables = items.filter((item) => !isComment(item));
+/** Ends a script, which a .env reader would change. As the first line, it would comment out an unquoted `eval $(…)`. */
+const scriptEnd = '# For a shell only, not a .env file.\n';
+
+/** bash or zsh evaluates what is assigned to these as arithmetic, in which `a[$(command)]` runs the command. */
+const integerNames =
+  /^(S?RANDOM|SECONDS|OPTIND|HIST(CMD|SIZE)|SAVEHIST|MAILCHECK|BASHPID|E?[UG]ID|ERRNO|SHLVL|LINES|COLUMNS|FUNCNEST|KEYTIMEOUT|LISTMAX|TRY_BLOCK_.*|ZLE_RPROMPT_INDENT)$/;
+
+function selectVariables(items: readonly Leaf[], prefix: string, options: ExportOptions) {
+  const { keepNames, literalKeys, onNote } = options;
+  const isFolder = (item: Leaf): boolean =>
+    literalKeys ? isMarker(item) : isFolderKey(item, prefix);
+  const variables = items.filter((item) => !isFolder(item));
   const named = byVariableName(variables, prefix, keepNames ? verbatimName : variableName);
   const renamed = keepNames ? undefined : describeRenamed(named);
   if (renamed !== undefined) onNote?.(renamed, keepNamesHint);
+  return { named, folders: items.filter(isFolder) };
+}
+
+/** Formats keys as `export` commands for a POSIX shell. Latin-1 maps each byte to one character and back. */
+export function formatShell(items: readonly Leaf[], prefix: string, options: ExportOptions = {}) {
+  const lines = [...selectVariables(items, prefix, options).named].map(([name, { key, value }]) => {
+    const text = Buffer.from(value).toString('latin1');
+    const reject = (why: string): never => {
+      throw new MokvError('INVALID_ARGUMENT', `cannot write ${quoted(key)} to a shell: ${why}`);
+    };
+    if (!/^[A-Za-z_]\w*$/.test(name)) reject('not a valid variable name');
+    if (text.includes('\0')) reject('the value contains a NUL');
+    if (integerNames.test(name) && /\D/.test(text)) reject(`${name} takes only numbers`);
+    return `export ${name}=${shellWord(text)}\n`;
+  });
+  return Buffer.from(lines.join('') + scriptEnd, 'latin1');
+}
+
+export function formatEnv(items: readonly Leaf[], prefix: string, options: ExportOptions = {}) {
+  const { named, folders } = selectVariables(items, prefix, options);
   const lines = [...named].map(([name, { key, value }]) => {
-    const text = Buffer.from(value).toString();
-    if (!isUtf8(value) || /[\0\r\ufeff]/.test(text)) {
-      const message = `cannot write the value of ${quoted(key)} to a .env file`;
-      throw new MokvError('INVALID_ARGUMENT', message, {
-        hint: 'the value is not UTF-8 or contains a NUL, CR or byte-order mark; use -o yaml instead',
-      });
+    const written = isUtf8(value) ? quoteEnvValue(Buffer.from(value).toString()) : undefined;
+    if (written === undefined) {
+      const message = `cannot write the value of ${quoted(key)} so that all .env parsers read it alike`;
+      const hint = "use -o sh for a shell, -o yaml for apply, or 'mokv run' to start a program";
+      throw new MokvError('INVALID_ARGUMENT', message, { hint });
     }
     const relative = key.slice(prefix.length);
-    return `${relative === name ? '' : `${keyComment}${relative}\n`}${name}=${quoteEnvValue(text)}\n`;
+    return `${relative === name ? '' : `${keyComment}${relative}\n`}${name}=${written}\n`;
   });
   return emptyKeyComments(folders, prefix) + lines.join('');
 }
 
-/** Values containing an apostrophe are double-quoted, because few .env parsers support the shell's `'\''` idiom. */
-function quoteEnvValue(text: string): string {
+/**
+ * Quotes a value so that Node.js, Docker Compose, python-dotenv and shells all read it unchanged, if that is possible.
+ * They have no escape in common, and python-dotenv expands `${A}` and `\\` even in single quotes.
+ */
+function quoteEnvValue(text: string): string | undefined {
   if (/^[\w.,/@%+:-]+(?<!:)$/.test(text)) return text;
-  return text.includes("'") ? `"${text.replaceAll(/["\\$`]/g, '\\$&')}"` : `'${text}'`;
+  if (/[\0\r\ufeff]|\$\{(?![\w.-]*:[^-])|\\(\\|$)/.test(text)) return undefined;
+  if (!text.includes("'")) return `'${text}'`;
+  return /["`]|\\[\n$'0abfnrtv]|\$[^ \n%&'),./:;<>\]|}]/.test(text) ? undefined : `"${text}"`;
 }
 
 export function readEnv(text: string, options: FileOptions, content: FileContent): void {
+  if (text.endsWith(scriptEnd)) {
+    const hint = 'apply the output of export -o env or -o yaml instead';
+    throw new MokvError('USAGE', 'the output of export -o sh is only for a shell', { hint });
+  }
   const interpolator = new Interpolator(options);
   // If a variable is defined twice, the later value wins but keeps the key from the earlier `# key:` comment. This lets
   // users append overrides to an exported file.
@@ -100,6 +131,10 @@ interface Variable {
 /** Compose also accepts `NAME: value`, bare names, and more characters in names. */
 const composeAssignment = /^[ \t]*(?:export[ \t]+)?([\p{L}\w.[\]-]+)[ \t]*(?:[=:]|(?=\n|$))/u;
 
+/** The padded last line of Base64. With one `=`, only the full line before it tells it from an empty variable. */
+const wrappedBase64 =
+  /(?:[^\W_]{4})*[^\W_]{2}==$|(?<=[\w+/]{64}\n)(?=\w*[a-z])(?:[^\W_]{4})*[^\W_]{3}=$/my;
+
 /**
  * A strict .env parser that rejects invalid lines. `dotenv` and Node's `parseEnv` silently skip such lines, so `apply
  * --prune` would treat the keys on those lines as removed and delete them.
@@ -130,6 +165,9 @@ class EnvReader {
   #readVariable(above: string): Variable {
     const start = this.#text.length - this.#rest.length;
     try {
+      wrappedBase64.lastIndex = start;
+      if (wrappedBase64.test(this.#text))
+        throw new Error('the line looks like the end of wrapped Base64; put the value in quotes');
       const [head = '', name] =
         this.#take(this.#isCompose ? composeAssignment : envAssignment) ?? [];
       if (name === undefined) throw new Error('expected NAME=value');

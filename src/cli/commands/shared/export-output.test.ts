@@ -33,6 +33,7 @@ describe('a failed export', () => {
     ['export app/ -o yaml', ''],
     ['export app/ -o yaml', ' --format yaml'],
     ['export app/ -o env', ' --format env'],
+    ['export app/ -o sh', ''],
     [`data export --data-dir ${dir}/none`, ''],
   ])('from %s is rejected by apply%s, although it has no key', async (words, format) => {
     const { exit, stdout: stdin } = await node.runReading(['app/web/'], words);

@@ -37,6 +37,7 @@ const lines = [
   'export',
   'export d/ -o yaml',
   'export e/ -o env',
+  'export e/ -o sh',
   'diff -r d/ e/',
   'copy -r d/ c/ --dry-run',
   'revert d/% --dry-run',
