@@ -1,5 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
+import { nodeForFile } from '../../../test/support/cli/command-node.ts';
+import { KvClient } from '../../client/kv-client.ts';
 
 const cluster = commandsForEachTest();
 
@@ -70,12 +72,38 @@ describe('a mokv export', () => {
     ['{"key":"a","value":null}', 'expected exactly one of value and value_b64'],
     ['{"key":"a","value":"","value_b64":""}', 'expected exactly one of value and value_b64'],
     ['{"key":"a","value":"","ttl_ms":0}', 'ttl_ms: '],
+    ['{"key":"a","value":"","value_type":"set"}', 'value_type: '],
     ['{"key":"a","value":"1","value":""}', 'duplicate field "value"'],
     ['{"key":"a","flags":0}', 'value: '],
     ['{"header":"a","footer":"b"}', 'header: '],
   ])('%s is rejected', async (text, message) => {
     const stderr = expect.stringContaining(`mokv: line 3: ${message}`);
     expect(await imported(`\n# mine\n${text}\n`)).toEqual({ exit: 2, stderr, keys: {} });
+  });
+});
+
+describe('an export with types', () => {
+  const node = nodeForFile();
+  const yaml = 'empty: []\npin: "482913"\nratio: 0.3\n';
+  const run = async (line: string, stdin = '') => (await node.run(line, { stdin })).stdout;
+  beforeAll(() => run('apply - --prefix p/', yaml));
+
+  it.each(['import', 'apply'])('keeps them through %s --prefix', async (command) => {
+    await run(`${command} - --prefix ${command}/`, await run('export p/'));
+    expect(await run(`export ${command}/p/ -o yaml`)).toBe(yaml);
+  });
+
+  it('keeps them if its .env form is applied with --prune', async () => {
+    const env = await run('export p/ -o env');
+    expect(env).not.toContain('EMPTY');
+    expect(await run('apply - --prefix p/ --prune -y', env)).toContain('3 unchanged');
+    expect(await run('export p/ -o yaml')).toBe(yaml);
+  });
+
+  it('is imported without markers if the cluster cannot record them', async () => {
+    using _old = vi.spyOn(KvClient.prototype, 'recordsValueTypes').mockResolvedValue(false);
+    const { keys } = await imported(await run('export p/'));
+    expect(keys).toEqual({ 'p/pin': '482913', 'p/ratio': '0.3' });
   });
 });
 
@@ -107,9 +135,6 @@ describe('a Consul export', () => {
       exit: 0,
       stderr:
         'mokv: detected Consul export format; decoding Base64\n' +
-        (stdin.startsWith('{')
-          ? 'mokv: --format mokv stores the values as written instead\n'
-          : '') +
         'mokv: 1 key ("app/db") with Consul flags dropped: mokv does not support them\n',
       keys: { 'app/': '', 'app/bytes': '\0\xff', 'app/db': 'postgres' },
     });
@@ -137,7 +162,12 @@ describe('a Consul export', () => {
 
   it('is rejected if only some of it is Base64', async () => {
     expect(
-      await imported(lines([...records, { key: 'b', flags: 0, value: 'web-1' }])),
+      await imported(
+        JSON.stringify([...records, { key: 'b', flags: 0, value: 'web-1' }]).replaceAll(
+          '},',
+          '},\n',
+        ),
+      ),
     ).toMatchObject({
       exit: 2,
       stderr: expect.stringContaining('line 4: the value is not valid Base64'),
@@ -173,7 +203,7 @@ describe('NDJSON with custom fields', () => {
   });
 
   it.each([
-    ['mokv', '{"key":"a","flags":0,"value":"aGk="}\n', 'aGk='],
+    ['mokv', '{"key":"a","value":"aGk="}\n', 'aGk='],
     ['consul', '[{"key":"a","value":"aGk="}]', 'hi'],
     ['consul', '{"key":"a","value":"aGk=","flags":1}\n', 'hi'],
   ])('suggests and obeys --format %s', async (format, stdin, a) => {
@@ -183,7 +213,7 @@ describe('NDJSON with custom fields', () => {
 });
 
 it('reports how many keys were written before a bad record', async () => {
-  expect((await imported('{"key":"a","value":"1"}\nx\n')).stderr).toContain(
+  expect((await imported('{"key":"a","value":"1","rev":1}\nx\n')).stderr).toContain(
     '0 keys imported before this error',
   );
 });

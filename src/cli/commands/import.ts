@@ -4,6 +4,7 @@ import type { MokvError } from '../../shared/errors.ts';
 import { hasCode, wrapError } from '../../shared/failures.ts';
 import { isStream } from '../../shared/files/stream-file.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { advice, sh } from '../../shared/text/hint.ts';
 import { count } from '../../shared/text/quantity.ts';
@@ -72,9 +73,11 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   let processed = 0;
   // Once keys have been sent, answering no could not leave the store unchanged.
   const onRisk = (risk: Risk) => (sent === 0 ? checkSafety : warnOrRefuse)(run, risk);
-  async function* items(): AsyncGenerator<ImportedItem, void, void> {
+  async function* items(keepsMarkers: boolean): AsyncGenerator<ImportedItem, void, void> {
     await checkFile(run, file);
     for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
+      // Without its type, a marker would be delivered as an empty value.
+      if (isMarker(item) && !keepsMarkers) continue;
       yield withPrefix(run, item);
       progress.add(1);
       sent += 1;
@@ -85,8 +88,9 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   };
   const result = await withTransferClient(run, async (client, call) => {
     const write = dryRun ? call : await inChangeset(client, call);
+    const keepsMarkers = await client.recordsValueTypes(call);
     const options = { ...write, ifAbsent, dryRun, onProgress };
-    return client.import(items(), options).catch((error: unknown) => {
+    return client.import(items(keepsMarkers), options).catch((error: unknown) => {
       if (!hasCode(error, 'USAGE')) throw error;
       if (sent === 0) throw withApplyHint(run, error, file);
       // The client reports an error in the input only between batches, so the count is exact.

@@ -23,7 +23,7 @@ export interface FileOptions {
   readonly ttl?: boolean | undefined;
 }
 
-/** The flags of `export -o yaml` and `export -o env`. */
+/** The flags of `export -o yaml`, `-o env` and `-o sh`. */
 export interface ExportOptions {
   readonly keepNames?: boolean | undefined;
   /** Gives folder keys and Kubernetes labels no special treatment. */
@@ -69,9 +69,10 @@ export function detectFormats(
 ): ['export' | 'env' | 'yaml', ...FileFormat[]] {
   // Check for exports first. An export of one key is also valid JSON, and reading it as a config file would create keys
   // named `key`, `value` and `rev`.
-  if (exportStartPattern.test(text) || isEtcdResponse(text)) return ['export'];
-  if (/\.(ya?ml|json|ini|toml|properties)$/i.test(path)) return ['yaml'];
+  if (startsLikeExport(text)) return ['export'];
   const [first = ''] = /^[ \t]*[^\s#].*/m.exec(text) ?? [];
+  if (first.trimStart().startsWith('{') && /"key"\s*:/.test(text)) return ['yaml', 'mokv'];
+  if (/\.(ya?ml|json|ini|toml|properties)$/i.test(path)) return ['yaml'];
   if (/\.env(\.|$)/i.test(basename(path))) return [/^[^:{"']*=/.test(first) ? 'env' : 'yaml'];
   const [head] = envAssignment.exec(first) ?? [];
   if (head === undefined) return ['yaml'];
@@ -87,9 +88,10 @@ export function detectFormats(
 
 /** Matches the start of an export: an array of keys, an etcd response, or a mokv, Consul or etcd key record. */
 const exportStartPattern =
-  /^\s*(\[\s*\{|\{\s*("header":\s*\{\s*"(cluster_id|member_id|revision|raft_term)"|"key":\s*"[^\n]*",\s*("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
+  /^\s*(\[\s*\{|\{\s*("header":\s*\{\s*"(cluster_id|member_id|revision|raft_term)"|"key":\s*"[^\n]*",\s*("value\w*":.*\n\s*){0,2}("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
 
-/** Detects an etcd response even if a script has sorted its fields or removed its header. */
-function isEtcdResponse(text: string): boolean {
+/** Also detects an etcd response if a script has sorted its fields or removed its header. */
+function startsLikeExport(text: string): boolean {
+  if (exportStartPattern.test(text)) return true;
   return /^\s*\{\s*"(count|header|kvs)"/.test(text) && /"kvs":\s*\[/.test(text);
 }

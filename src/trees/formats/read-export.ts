@@ -6,6 +6,7 @@ import { malformedInputError } from '../../shared/failures.ts';
 import { parseJsonRecord } from '../../shared/formats/json.ts';
 import { checkKey, checkValueSize } from '../../shared/keys/check-key.ts';
 import { KeyTally } from '../../shared/keys/key-samples.ts';
+import { type ValueType, valueTypes } from '../../shared/keys/value-type.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { ExportFormat } from './file-format.ts';
@@ -15,10 +16,7 @@ const limits = {
   /** Sample size, in keys or characters, for detecting whether a Consul or etcd export is still Base64-encoded. */
   sampleKeys: 1000,
   sampleChars: 32 * 1024 * 1024,
-  /**
-   * Threshold for detecting that a script has already Base64-decoded an export: the ratio of plain strings to
-   * Base64-looking strings must exceed this value.
-   */
+  /** A script has already decoded an export if it has more plain strings than this per Base64-looking one. */
   plainPerEncoded: 4,
   fieldNamesMax: 10,
 } as const;
@@ -44,11 +42,6 @@ export class ExportReader {
   readonly #undecoded = new KeyTally();
   /** Keys whose value was decoded to binary but looks like hand-edited plain text. */
   readonly #words = new KeyTally();
-  /**
-   * True if records were Base64-decoded on the assumption that they came from Consul, although they could also be
-   * user-written NDJSON.
-   */
-  #isGuess = false;
   readonly #format: ExportFormat | undefined;
 
   /** If `format` is undefined, it is detected from the fields and values. */
@@ -96,7 +89,6 @@ export class ExportReader {
     const fields = [...this.#unknownFields].map(quoted).join(', ');
     return [
       this.#decoded && `detected ${this.#decoded} export format; decoding Base64`,
-      this.#isGuess && '--format mokv stores the values as written instead',
       this.#flagged.note('with Consul flags dropped: mokv does not support them'),
       this.leased.note('skipped: leases cannot be imported'),
       this.#expired.note('skipped: already expired'),
@@ -131,18 +123,15 @@ export class ExportReader {
       });
     }
     this.isPartial ||= fields.partial === true;
-    const isLine = !isInArray && !text.includes('\n');
     const format = selectSchema(fields, this.#format);
     for (const name of Object.keys(fields)) {
       if (!Object.hasOwn(format.in.shape, name) && fields[name] !== null)
         this.#noteField(name, fields);
     }
-    const mayBeConsul = isLine
-      ? 'flags' in fields
-      : isInArray && Object.keys(fields).join() === 'key,value';
-    const isAmbiguous = this.#format === undefined && mayBeConsul;
-    const isReshaped = isAmbiguous && isLine && !consulOrders.includes(fieldNames(fields).join());
-    return { number, isAmbiguous, isReshaped, ...format.parse(fields) };
+    const isDetected = this.#format === undefined;
+    const isAmbiguous = isDetected && format === consulSchema && !isInArray && !text.includes('\n');
+    const isBare = isDetected && format === mokvSchema && !hasMokvFields(fields);
+    return { number, isAmbiguous, isBare, ...format.parse(fields) };
   }
 
   #noteField(name: string, fields: Readonly<Record<string, unknown>>): void {
@@ -152,13 +141,6 @@ export class ExportReader {
       throw new MokvError('USAGE', `unknown field ${quoted(name)}: use ttl_ms to set a TTL`);
     }
     if (this.#unknownFields.size < limits.fieldNamesMax) this.#unknownFields.add(name);
-  }
-
-  #noteFlags({ key, hasFlags, isAmbiguous }: Entry, decodes: boolean): void {
-    this.#isGuess ||= isAmbiguous && decodes;
-    if (!hasFlags) return;
-    if (decodes || !isAmbiguous) this.#flagged.add(key);
-    else this.#unknownFields.add('flags');
   }
 
   #findSkipTally({ isLeased, ttlMs }: Entry, keyBytes: Buffer | undefined): KeyTally | undefined {
@@ -174,14 +156,15 @@ export class ExportReader {
     const key = keyBytes?.toString() ?? entry.key;
     const skipped = this.#findSkipTally(entry, keyBytes);
     if (skipped) return void skipped.add(key);
-    this.#noteFlags(entry, store !== undefined);
+    if (entry.hasFlags) this.#flagged.add(key);
     checkKey(key);
     const text = entry.value ?? '';
     const value = store || entry.isBase64 ? decode('value', text) : Buffer.from(text);
-    if (!store && mayBeEncoded(entry, sample)) this.#undecoded.add(key);
+    if (!store && sample.isDisputed && mayBeEncoded(entry) && text && isBase64(text))
+      this.#undecoded.add(key);
     if (store && isWord(text) && !looksEncoded(text)) this.#words.add(key);
     checkValueSize(key, value.length);
-    return { key, value, ...(entry.ttlMs ? { ttlMs: entry.ttlMs } : {}) };
+    return { key, value, valueType: entry.valueType, ttlMs: entry.ttlMs ?? undefined };
   }
 }
 
@@ -191,6 +174,7 @@ interface Fields {
   readonly key: string;
   /** Undefined only in etcd exports, which omit empty values. */
   readonly value: string | undefined;
+  readonly valueType?: ValueType | undefined;
   readonly isBase64?: boolean;
   readonly isLeased?: boolean;
   readonly hasFlags?: boolean;
@@ -199,16 +183,10 @@ interface Fields {
 
 interface Entry extends Fields {
   readonly number: number;
-  /**
-   * True if the record could come from either a Consul export or a user-written file. This applies to an NDJSON line
-   * with a `flags` field, and to an array item without that field.
-   */
+  /** True for an NDJSON line with `flags`, which may be from Consul or user-written. */
   readonly isAmbiguous: boolean;
-  /**
-   * True if the record is ambiguous and doesn't have Consul's layout: it has extra fields, or its fields are neither
-   * sorted nor in Consul's order.
-   */
-  readonly isReshaped: boolean;
+  /** True if no field tells the format. `consul kv import` accepts such a record, because `flags` is optional. */
+  readonly isBare: boolean;
 }
 
 /** Schema for source-cluster metadata, which is accepted but ignored. */
@@ -220,6 +198,7 @@ const mokvSchema = z
     key: z.string(),
     value: z.string().nullish(),
     value_b64: z.base64().nullish(),
+    value_type: z.enum(valueTypes).nullish(),
     ttl_ms: z.int().min(1).nullish(),
     lease_id: z.string().nullish(),
     rev: ignoredField,
@@ -231,13 +210,14 @@ const mokvSchema = z
     note: ignoredField,
     partial: ignoredField,
   })
-  .transform(({ key, value, value_b64, ttl_ms, lease_id }): Fields => {
+  .transform(({ key, value, value_b64, value_type, ttl_ms, lease_id }): Fields => {
     const isLeased = typeof lease_id === 'string';
     const isBase64 = typeof value_b64 === 'string';
     if (!isLeased && isBase64 === (typeof value === 'string')) {
       throw new MokvError('USAGE', 'expected exactly one of value and value_b64');
     }
-    return { key, value: value ?? value_b64 ?? '', isBase64, isLeased, ttlMs: ttl_ms };
+    const valueType = value_type ?? undefined;
+    return { key, value: value ?? value_b64 ?? '', valueType, isBase64, isLeased, ttlMs: ttl_ms };
   });
 
 /** A key from `consul kv export`. */
@@ -317,29 +297,24 @@ function selectSchema(fields: Readonly<Record<string, unknown>>, format: ExportF
       etcd: etcdSchema,
       consul: isConsulApi ? consulApiSchema : consulSchema,
     }[format];
-  if (['value_b64', 'ttl_ms', 'rev'].some((name) => name in fields)) return mokvSchema;
-  if (typeof fields.lease_id === 'string') return mokvSchema;
+  if (hasMokvFields(fields)) return mokvSchema;
   if ('create_revision' in fields || 'mod_revision' in fields) return etcdSchema;
   if (isConsulApi) return consulApiSchema;
   return /^(\d[\d.e+]*|null)$/.test(String(fields.flags)) ? consulSchema : mokvSchema;
 }
 
-/** The possible field orders in a Consul export that was converted from an array to NDJSON with `jq -c '.[]'`. */
-const consulOrders = ['key,flags,value', 'flags,key,value'];
-
-/** Returns the field names, excluding those specific to Consul Enterprise. */
-function fieldNames(fields: object): string[] {
-  return Object.keys(fields).filter((name) => name !== 'namespace' && name !== 'partition');
+function hasMokvFields(fields: Readonly<Record<string, unknown>>): boolean {
+  const names = ['value_b64', 'value_type', 'ttl_ms', 'rev', 'create_rev'];
+  return names.some((name) => name in fields) || typeof fields.lease_id === 'string';
 }
 
 /**
- * Buffers the first records of a Consul or etcd export to detect whether it has already been Base64-decoded, or has no
- * values because it was created with --keys-only. A single record is not enough: for example, the plain value `8080` is
- * also valid Base64.
+ * Buffers the first records that may be from Consul or etcd, to detect whether they are Base64, or have no values because
+ * of --keys-only. A single record is not enough: for example, the plain value `8080` is also valid Base64.
  */
 class Sample {
   isDecoded = false;
-  /** True if the values are stored as written, but could also be meant as Base64. */
+  /** True if values that are stored as written could also be meant as Base64. */
   isDisputed = false;
   #buffered: Entry[] | undefined = [];
   #chars = 0;
@@ -347,7 +322,7 @@ class Sample {
 
   /** Adds an entry and returns the entries that are ready to process. */
   add(entry: Entry, chars: number): readonly Entry[] {
-    if (this.#buffered === undefined || (this.#buffered.length === 0 && !entry.store))
+    if (this.#buffered === undefined || (this.#buffered.length === 0 && !mayBeEncoded(entry)))
       return [entry];
     this.#buffered.push(entry);
     this.#chars += chars;
@@ -365,46 +340,41 @@ class Sample {
         hint: `export without --keys-only; if all values really are empty, pipe through: jq -c '.kvs[] | .value //= ""'`,
       });
     }
-    const texts = buffered
-      .flatMap(({ store, key, value = '' }) =>
-        store === 'etcd' ? [key, value] : store ? [value] : [],
-      )
-      .filter((text) => text !== '');
-    if (texts.length === 0) return buffered;
+    const sourced = buffered.filter(({ store }) => store);
+    const texts = textsOf(sourced);
     const isPlain = arePlain(texts);
-    this.isDisputed = !isPlain && isOwnFormat(buffered, texts);
-    this.isDecoded = isPlain || this.isDisputed;
+    // NDJSON is mokv's own format, and `flags` may mean something else if it is often nonzero, which is rare in Consul.
+    const isLikely =
+      areEncoded(texts) && 2 * sourced.filter((one) => one.hasFlags).length < sourced.length;
+    const mayBeOwn = !isLikely && sourced.some(({ isAmbiguous }) => isAmbiguous);
+    this.isDecoded = texts.length > 0 && (isPlain || mayBeOwn);
+    this.isDisputed =
+      (this.isDecoded && !isPlain) || areEncoded(textsOf(buffered.filter(mayBeEncoded)));
     return buffered;
   }
 }
 
-/** Whether a value that is stored as written may have been meant as Base64. */
-function mayBeEncoded(entry: Entry, { isDisputed }: Sample): boolean {
-  if (!entry.value || entry.isBase64) return false;
-  if (isDisputed && entry.store) return isBase64(entry.value);
-  return entry.isAmbiguous && looksEncoded(entry.value);
+function mayBeEncoded({ store, isBare }: Entry): boolean {
+  return store !== undefined || isBare;
+}
+
+/** Returns the strings that Consul or etcd would have encoded. */
+function textsOf(entries: readonly Entry[]): string[] {
+  return entries
+    .flatMap(({ store, key, value = '' }) => (store === 'etcd' ? [key, value] : [value]))
+    .filter((text) => text !== '');
+}
+
+/** Numbers, hex digests and words in one case, such as `1440` and `WARN`, are no evidence even if they decode to text. */
+function areEncoded(texts: readonly string[]): boolean {
+  const mixed = texts.filter((text) => !/^([A-Z\d]*|[a-z\d/]*)$/.test(text));
+  return texts.every(isBase64) && mixed.some((text) => text.length >= 64 || looksEncoded(text));
 }
 
 function arePlain(texts: readonly string[]): boolean {
   const encoded = texts.filter(looksEncoded).length;
   if (encoded === 0 && texts.every(isWord)) return true;
   return texts.filter((text) => !isBase64(text)).length > limits.plainPerEncoded * encoded;
-}
-
-/**
- * Whether records that could be from either mokv or Consul should be read as mokv's format, without Base64 decoding.
- * Decoding NDJSON needs strong evidence, because it is mokv's native format and plain values such as hex digests are
- * also valid Base64.
- */
-function isOwnFormat(entries: readonly Entry[], texts: readonly string[]): boolean {
-  if (!entries.some(({ isAmbiguous }) => isAmbiguous)) return false;
-  const encoded = texts.filter(looksEncoded).length;
-  const isReshaped = entries.some((entry) => entry.isReshaped);
-  if (!texts.every(isBase64)) return isReshaped || 2 * encoded <= texts.length;
-  // Consul keys rarely have nonzero `flags`. If at least half of the records do, the field is probably
-  // application-defined and the file is not from Consul.
-  const flagged = entries.filter(({ hasFlags }) => hasFlags).length;
-  return encoded === 0 || (isReshaped && 2 * flagged >= entries.length);
 }
 
 /** Short words such as `true`, `8080` and `prod` are valid Base64, but are far more likely to be plain text. */
@@ -416,10 +386,7 @@ function isBase64(text: string): boolean {
   return text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text);
 }
 
-/**
- * Whether the text is likely to be Base64. It must be padded or decode to valid UTF-8, which rules out most plain words
- * such as `true`.
- */
+/** Whether the text is Base64 that is padded or decodes to valid UTF-8, unlike most plain words such as `true`. */
 function looksEncoded(text: string): boolean {
   return isBase64(text) && (text.endsWith('=') || isUtf8(Buffer.from(text, 'base64')));
 }

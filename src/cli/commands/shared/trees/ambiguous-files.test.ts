@@ -81,6 +81,7 @@ describe('$$ in a .env file', () => {
 describe.each(['import', 'apply'])('%s of records that may be Base64', (command) => {
   it.each([
     ['{"key":"a","value":"aGk=","flags":1}\n', 'aGk=', 'hi'],
+    ['{"key":"a","value":"aGk="}\n', 'aGk=', 'hi'],
     [
       '{"key":"a","flags":0,"value":"deadbeefdeadbeef"}\n',
       'deadbeefdeadbeef',
@@ -99,7 +100,38 @@ describe.each(['import', 'apply'])('%s of records that may be Base64', (command)
   });
 });
 
+describe.each(['import -', 'apply - -y', 'diff -'])('%s of records without flags', (line) => {
+  const record = (value: string, at = 0) => ({ key: `k${at}`, value });
+  const arrayOf = (...values: string[]) => JSON.stringify(values.map(record));
+  const encoded = Array.from({ length: 1500 }, (_, at) => record(at < 900 ? '' : 'aGk=', at));
+
+  it.each([
+    ['many records', JSON.stringify(encoded)],
+    ['another field order', '[{"value":"aGk=","key":"a"}]'],
+    ['Enterprise fields', '[{"key":"a","value":"aGk=","namespace":"n","partition":"p"}]'],
+    ['flags in some', '[{"key":"a","flags":0,"value":"aGk="},{"key":"b","value":"AP+A"}]'],
+    ['no padding', arrayOf(btoa('db-001'))],
+    ['a binary value', arrayOf(btoa('\xfe\xed\x92'.repeat(20)))],
+  ])('needs --format with %s', async (_, stdin) => {
+    const { exit, stderr } = await cluster.run(line, { stdin });
+    expect([exit, stored()]).toEqual([2, {}]);
+    expect(stderr).toMatch(/\[ambiguous-value\]\n.*--format consul.*--format mokv/);
+    expect((await cluster.run(`${line} --format consul`, { stdin })).exit).not.toBe(2);
+  });
+
+  it.each([
+    arrayOf('1440', 'true', 'TRUE', 'WARN', '/usr/local/share', 'd41d8cd9'.repeat(8)),
+    arrayOf('aGk=', 'web-1'),
+    '[{"key":"a","value":"aGk=","rev":1,"create_rev":1}]',
+    '{\n  "key": "a",\n  "value": "aGk=",\n  "rev": 1,\n  "create_rev": 1\n}',
+  ])('needs no --format for %j', async (stdin) => {
+    expect((await cluster.run(line, { stdin })).stderr).toBe('');
+  });
+});
+
 it.each([
+  ['{"key":"a","value":"b"}', 'mokv', { a: 'b' }],
+  ['{"value": "b",\n"key": "a"}', 'yaml', { key: 'a', value: 'b' }],
   ['shop.address=Main St # 12', 'properties', { 'shop.address': 'Main St # 12' }],
   ['a=1\nb.c="x"', 'properties', { a: '1', 'b.c': '"x"' }],
   ['ports = [80]', 'toml', { 'ports/0': '80' }],
@@ -114,6 +146,7 @@ it.each([
 
 it.each([
   ['server.port=80', { 'server.port': '80' }],
+  ['{"key": "a", "cert": "b"}', { key: 'a', cert: 'b' }],
   ['port = 80', { port: '80' }],
   ['A="x" # y', { A: 'x' }],
   ["A='x\nb.c=1'", { A: 'x\nb.c=1' }],
