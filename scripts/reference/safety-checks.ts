@@ -81,6 +81,10 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     'A value has [two readings](files.md#ambiguous-values): quotes or `#` in `.properties`, `$$` in `.env`, or Base64 in an export',
     '`--format`, or `--no-interpolate`',
   ],
+  'hidden-file': [
+    '`apply` finds a [hidden file](files.md#values) that differs from its existing key',
+    '`--update-hidden`',
+  ],
   'unused-anchor': [
     'YAML drops the first word of a value such as `&Co Ltd`',
     'Quote the value, remove the anchor, or pass `--format yaml`',

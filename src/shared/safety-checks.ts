@@ -34,6 +34,7 @@ export const safetyChecks = {
   'ambiguous-format': 'refuse',
   'ambiguous-value': 'refuse',
   'unused-anchor': 'refuse',
+  'hidden-file': 'refuse',
   'readable-files': 'refuse',
 
   // Programs

@@ -1,7 +1,7 @@
-import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../test/support/cli/command-cluster.ts';
 import { failedExportRecord } from '../../trees/formats/json-records.ts';
 
@@ -51,6 +51,57 @@ it('preserves file bytes, follows internal symlinks, and reports skipped ones', 
   expect(JSON.parse((await cluster.run(['get', 'in', '-j'])).stdout).value_b64).toBe(
     bytes.toString('base64'),
   );
+});
+
+async function create(files: Record<string, string>, links: Record<string, string> = {}) {
+  for (const [name, text] of Object.entries(files)) {
+    await mkdir(dirname(join(directory, name)), { recursive: true });
+    await writeFile(join(directory, name), text);
+  }
+  for (const [name, target] of Object.entries(links)) await symlink(target, join(directory, name));
+}
+
+function stored(): Record<string, unknown> {
+  return Object.fromEntries([...cluster.store.items].map(([key, { value }]) => [key, value]));
+}
+
+it('reads the folders and hidden files of a mounted ConfigMap', async () => {
+  await create(
+    { '..v1/conf/acl': '2', '..v1/conf/.htaccess': '3', '..v1/.htpasswd': '4', '..v0/old': '' },
+    { '..data': '..v1', conf: '..data/conf', '.htpasswd': '..data/.htpasswd' },
+  );
+  expect(await cluster.run(['apply', directory])).toMatchObject({ exit: 0, stderr: '' });
+  expect(stored()).toEqual({ a: '1', 'conf/acl': '2', 'conf/.htaccess': '3', '.htpasswd': '4' });
+});
+
+it('follows no link to a folder that leaves the directory or forms a loop', async () => {
+  await create(
+    { 'x/1': '', 'y/2': '' },
+    { out: import.meta.dirname, root: '.', self: 'self', 'x/y': '../y', 'y/x': '../x' },
+  );
+  const { stderr } = await cluster.run(['apply', directory]);
+  expect(stderr.match(/^skipping/gm)).toHaveLength(5);
+  expect(Object.keys(stored()).sort()).toEqual(['a', 'x/1', 'x/y/2', 'y/2', 'y/x/1']);
+});
+
+describe.each(['.htpasswd', 'web/.ssh/keys'])('the hidden file %s', (name) => {
+  const apply = (flags = '') => cluster.run(`apply ${directory} --prefix p/ -y${flags}`);
+  beforeEach(() => create({ [name]: 'new', '.git/config': '', '.a.swp': '' }));
+
+  it('keeps its key from --prune', async () => {
+    cluster.setKeys({ [`p/${name}`]: 'new', 'p/.gone': '' });
+    expect((await apply(' --prune --strict')).exit).toBe(0);
+    expect(stored()).toEqual({ 'p/a': '1', [`p/${name}`]: 'new' });
+  });
+
+  it('updates its key only on request', async () => {
+    cluster.setKeys({ [`p/${name}`]: 'old' });
+    expect((await apply()).stderr).toMatch(/\[hidden-file\]\n.*--update-hidden/);
+    expect(stored()).toEqual({ [`p/${name}`]: 'old' });
+    expect((await cluster.run(`diff ${directory} --prefix p/`)).stdout).toContain(`~ p/${name}`);
+    await apply(' --update-hidden');
+    expect(stored()).toEqual({ 'p/a': '1', [`p/${name}`]: 'new' });
+  });
 });
 
 it.each([

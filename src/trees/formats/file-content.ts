@@ -53,6 +53,8 @@ export class FileContent {
   readonly risks: Risk[] = [];
   /** True if the file is marked as a partial export. */
   isPartial = false;
+  /** For a directory, reads a hidden file, if it exists. */
+  readHidden?: (name: string) => Promise<Buffer | undefined>;
   readonly prefix: string;
   readonly #source: string;
   readonly #tallies = new Map<string, KeyTally>();

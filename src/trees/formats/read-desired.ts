@@ -1,3 +1,4 @@
+import type { Stats } from 'node:fs';
 import { opendir, realpath, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
@@ -130,8 +131,9 @@ async function readExport(
   const { ExportReader } = await import('./read-export.ts');
   const reader = new ExportReader(exportFormats.find((one) => one === format));
   const items = reader.items(records, (risk) => void content.risks.push(risk));
-  for await (const { key, value, ttlMs } of items) {
+  for await (const { key, value, valueType, ttlMs } of items) {
     content.set(key, value);
+    content.setType(key, valueType);
     content.expiries.set(content.prefix + key, ttl && ttlMs ? steadyTimeMs() + ttlMs : undefined);
   }
   reader.rejectBinaryKeys();
@@ -147,50 +149,57 @@ async function readDirectory(
 ): Promise<void> {
   let path = directory;
   try {
+    const root = join(await realpath(directory), sep);
     const names: string[] = [];
-    for await (const { name, isFile } of walk(directory, '')) {
+    for await (const [name, kind] of walk(directory, '', [root])) {
       path = join(directory, name);
-      checkText(`the name of ${quoted(path)}`, name);
-      if (isFile || (await resolvesToFileIn(directory, path))) content.checkCount(names.push(name));
-      else {
-        content.skip(name);
+      if (kind !== 'hidden') checkText(`the name of ${quoted(path)}`, name);
+      if (kind === 'file') content.checkCount(names.push(name));
+      else content.skip(name);
+      if (kind === 'file') checkValueSize(name, (await stat(path)).size);
+      if (kind === 'other')
         await onSkipped?.(`skipping ${path}: not a regular file inside ${directory}`);
-      }
     }
     for (const name of names.sort()) {
-      path = join(directory, name);
-      checkValueSize(name, (await stat(path)).size);
-    }
-    for (const name of names) {
       const { bytes } = await readSmallFile(join(directory, name));
       if (bytes.length === 0) content.setBlank(name);
       else content.set(name, bytes);
     }
+    content.readHidden = async (name) => {
+      const { real, type } = await resolveInside(root, join(root, name));
+      return type?.isFile() ? (await readSmallFile(real)).bytes : undefined;
+    };
   } catch (error) {
     throw toFileError(error, 'read', path);
   }
 }
 
-/** Walks the directory tree, skipping hidden files and directories such as editor and version control metadata. */
+/**
+ * Walks the directory tree, but not hidden folders such as `.git`. A mounted ConfigMap links each of its items, hidden or
+ * not, into a folder whose name starts with `..`. `parents` has the real path of each folder from the root down.
+ */
 async function* walk(
-  root: string,
+  directory: string,
   folder: string,
-): AsyncGenerator<{ readonly name: string; readonly isFile: boolean }, void, void> {
-  const path = join(root, folder);
+  parents: readonly [string, ...string[]],
+): AsyncGenerator<[name: string, kind: 'file' | 'hidden' | 'other'], void, void> {
+  const [root] = parents;
+  const path = join(directory, folder);
   const entries = await opendir(path, { bufferSize: 1024 }).catch(rethrowFileError('read', path));
   for await (const entry of entries) {
-    if (entry.name.startsWith('.')) continue;
-    if (entry.isDirectory()) yield* walk(root, `${folder}${entry.name}/`);
-    else yield { name: folder + entry.name, isFile: entry.isFile() };
+    const name = folder + entry.name;
+    const own = { real: join(parents.at(-1) ?? root, entry.name), type: entry };
+    const { real, type } = entry.isSymbolicLink() ? await resolveInside(root, own.real) : own;
+    const isMounted = /(^|\/)\.\.[^/]+\//.test(real.slice(root.length));
+    if (entry.name.startsWith('.') && !isMounted) yield [name, 'hidden'];
+    else if (type?.isDirectory() && !parents.includes(real))
+      yield* walk(directory, `${name}/`, [...parents, real]);
+    else yield [name, type?.isFile() ? 'file' : 'other'];
   }
 }
 
-/**
- * Allows only symlinks that resolve inside the directory, as in a mounted ConfigMap. Other links could publish any file
- * on the machine.
- */
-async function resolvesToFileIn(directory: string, link: string): Promise<boolean> {
-  const target = await realpath(link).catch(() => undefined);
-  if (!target?.startsWith(`${await realpath(directory)}${sep}`)) return false;
-  return (await stat(target)).isFile();
+/** Follows only symlinks that resolve inside the directory. Other links could publish any file on the machine. */
+async function resolveInside(root: string, path: string): Promise<{ real: string; type?: Stats }> {
+  const real = await realpath(path).catch(() => '');
+  return real.startsWith(root) ? { real, type: await stat(real) } : { real: '' };
 }

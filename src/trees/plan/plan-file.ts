@@ -11,7 +11,7 @@ import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
 import type { FileContent } from '../formats/file-content.ts';
 import { isPermanent, readItems } from '../read-items.ts';
 import { type Plan, type PlannedChange, planWrites } from './plan.ts';
-import { planRemovals, type RemovalOptions } from './plan-removals.ts';
+import { planRemovals, type RemovalOptions, scanReadable } from './plan-removals.ts';
 import { fitToCluster, readTarget } from './read-target.ts';
 import { scanKeys } from './scan-keys.ts';
 import { checkSiblings, type SiblingOptions } from './sibling-trees.ts';
@@ -19,6 +19,7 @@ import { checkSiblings, type SiblingOptions } from './sibling-trees.ts';
 interface FilePlanOptions extends SiblingOptions, RemovalOptions {
   /** Whether an empty file may prune all keys, and a missing value may clear a key. */
   readonly allowEmpty?: boolean | undefined;
+  readonly updateHidden?: boolean | undefined;
 }
 
 export interface FilePlan extends Plan {
@@ -34,6 +35,7 @@ export async function planFile(
 ): Promise<FilePlan> {
   const { reporter } = context;
   await resolveVariables(context, file);
+  const hiddenRisks = await addHiddenFiles(context, file);
   // An export has no lists of its own, so they are found as in `copy -r`.
   if (file.expiries.size > 0 && !file.isPartial) {
     const keys = file.values.keys().map((key) => ({ key, valueType: file.types.get(key) }));
@@ -55,12 +57,32 @@ export async function planFile(
     changes,
     unchanged: desired.values.size - written.length,
     risks: [
+      ...(options.updateHidden ? [] : hiddenRisks),
       ...checkSiblings(file.prefix, changes, options),
       ...removals.risks,
       ...(options.allowEmpty ? [] : checkEmptyInput(file, effective)),
     ],
     split: written.map(({ key }) => key).filter((key) => file.split.has(key)),
   };
+}
+
+/** Adds the hidden files that differ from their keys. That needs consent: anyone may have created `.git/config`. */
+async function addHiddenFiles(context: TreeContext, file: FileContent): Promise<Risk[]> {
+  const { prefix, values, skipped, readHidden } = file;
+  if (readHidden === undefined) return [];
+  const spans = Array.from(skipped, (start) => ({ start, end: `${start}0` }));
+  const { keys } = await scanReadable(context, spans);
+  const hidden = keys.filter(
+    (key) => /(^|\/)\./.test(key.slice(prefix.length)) && !values.has(key),
+  );
+  for (const [key, { value }] of await readItems(context, hidden)) {
+    const bytes = await readHidden(key.slice(prefix.length));
+    if (bytes?.equals(value) === false) file.set(key.slice(prefix.length), bytes);
+  }
+  const changed = hidden.filter((key) => values.has(key));
+  if (changed.length === 0) return [];
+  const message = `hidden files would update ${formatKeyCount(changed)}`;
+  return [{ check: 'hidden-file', message, hint: 'add --update-hidden, or move the files away' }];
 }
 
 /**

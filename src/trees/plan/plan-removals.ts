@@ -129,7 +129,7 @@ function spanOfFirstItem(list: string): Span {
 }
 
 /** Finds no keys if permission is denied. */
-async function scanReadable(context: TreeContext, spans: readonly Span[]) {
+export async function scanReadable(context: TreeContext, spans: readonly Span[]) {
   let isComplete = true;
   const onRestricted = (): void => {
     isComplete = false;

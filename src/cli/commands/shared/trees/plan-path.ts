@@ -14,7 +14,7 @@ import { withTreeContext } from './tree-context.ts';
 import { listFlags, siblingsFlag } from './tree-flags.ts';
 
 /** Help text on input formats, shared by `apply` and `diff`. */
-export const planHelp = `Directory: each file becomes a key named after its path. Hidden files are skipped.
+export const planHelp = `Directory: each file becomes a key named after its path. Hidden files create no keys.
 Export: any file that import accepts. apply uses its TTLs, and diff ignores them.
 YAML, JSON, TOML: maps and lists become folders; nulls are skipped. This sets db/port and hosts/0:
   db:
@@ -35,6 +35,7 @@ export function planFlags(pruneDescription: string) {
       '--allow-empty',
       'allow empty input to prune all keys, and a missing value to clear a key',
     ),
+    flag('--update-hidden', 'let hidden files in a directory update their existing keys'),
     allowPartialFlag,
     flag('--format <format>', 'input format (detected by default)').choices([
       ...documentFormats,
