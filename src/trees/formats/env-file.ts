@@ -71,13 +71,13 @@ export function formatEnv(items: readonly Leaf[], prefix: string, options: Expor
 
 /**
  * Quotes a value so that Node.js, Docker Compose, python-dotenv and shells all read it unchanged, if that is possible.
- * They have no escape in common, and python-dotenv expands `${A}` and `\\` even in single quotes.
+ * They have no escape in common, and python-dotenv expands `${A}` and `\\` even in single quotes. bash can drop a DEL.
  */
 function quoteEnvValue(text: string): string | undefined {
   if (/^[\w.,/@%+:-]+(?<!:)$/.test(text)) return text;
   if (/[\0\r\ufeff]|\$\{(?![\w.-]*:[^-])|\\(\\|$)/.test(text)) return undefined;
   if (!text.includes("'")) return `'${text}'`;
-  return /["`]|\\[\n$'0abfnrtv]|\$[^ \n%&'),./:;<>\]|}]/.test(text) ? undefined : `"${text}"`;
+  return /["`\x7f]|\\[\n$'0abfnrtv]|\$[^ \n%&'),./:;<>\]|}]/.test(text) ? undefined : `"${text}"`;
 }
 
 export function readEnv(text: string, options: FileOptions, content: FileContent): void {

@@ -86,9 +86,9 @@ export function detectFormats(
   return ['env', ...others];
 }
 
-/** Matches the start of an export: an array of keys, an etcd response, or a mokv, Consul or etcd key record. */
+/** Matches the start of an export: several keys, an etcd response, or one record from mokv, Consul or etcd. */
 const exportStartPattern =
-  /^\s*(\[\s*\{|\{\s*("header":\s*\{\s*"(cluster_id|member_id|revision|raft_term)"|"key":\s*"[^\n]*",\s*("value\w*":.*\n\s*){0,2}("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
+  /^\s*(\[\s*\{|\{\s*("(key|value)":[\s\S]*\}\r?\n\{|"header":\s*\{\s*"(cluster_id|member_id|revision|raft_term)"|"key":\s*"[^\n]*",\s*("value\w*":.*\n\s*){0,2}("rev":\s*\d+,\s*"create_rev"|"flags":\s*\d+,\s*"value"|"create_revision":\s*\d+,\s*"mod_revision")))/;
 
 /** Also detects an etcd response if a script has sorted its fields or removed its header. */
 function startsLikeExport(text: string): boolean {

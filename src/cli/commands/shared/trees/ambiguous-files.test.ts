@@ -122,6 +122,7 @@ describe.each(['import -', 'apply - -y', 'diff -'])('%s of records without flags
   it.each([
     arrayOf('1440', 'true', 'TRUE', 'WARN', '/usr/local/share', 'd41d8cd9'.repeat(8)),
     arrayOf('aGk=', 'web-1'),
+    '{"key":"a","value":"web-1"}\n{"key":"b","value":"true"}\n',
     '[{"key":"a","value":"aGk=","rev":1,"create_rev":1}]',
     '{\n  "key": "a",\n  "value": "aGk=",\n  "rev": 1,\n  "create_rev": 1\n}',
   ])('needs no --format for %j', async (stdin) => {
