@@ -102,14 +102,6 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'dir-in-use': ['A `run` with other prefixes is using the `--dir`', '`--share-dir`'],
   'folder-as-file': ['The file of `--template` or `--cache` ends with a slash', 'Name the file'],
   'shadowed-variable': ['An inherited variable hides a key from `run`', '`--skip-var NAME`'],
-  'template-type': [
-    'A template tests or compares a string as if it were a boolean or number',
-    '`data.NAME`, or `!= nil`',
-  ],
-  'template-map': [
-    'A template uses `size` or `first` on a map or folder that does not support it',
-    '`folder["NAME"].keys.size`, or `MAP["size"]` for a key',
-  ],
   'program-argument': [
     'A flag follows the program of `run` or `lock`, or the only word after the `--` of `elect` could be a value or a program',
     "Put mokv's arguments before `--`, and the program after it",

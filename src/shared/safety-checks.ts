@@ -42,8 +42,6 @@ export const safetyChecks = {
   'dir-in-use': 'refuse',
   'folder-as-file': 'refuse',
   'shadowed-variable': 'warn',
-  'template-type': 'warn',
-  'template-map': 'warn',
   'program-argument': 'refuse',
 
   // Clusters

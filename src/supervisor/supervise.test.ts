@@ -31,11 +31,18 @@ function start(
     note: (message: string) => void notes.push(message),
     warn: ({ message }: Risk) => void notes.push(message),
     onStarted: () => {},
-    print: async (text: string) => void printed.push(text),
+    print: async (output: Buffer) => void printed.push(`${output}`),
     validateOutput: new PassThrough(),
   };
   const times = { settleMs: 1, graceMs: 5000, ttlMs: 30_000, timeoutMs: 20_000 };
-  const options = { words: [], prefixes: [], templates: [], ...times, ...given };
+  const options: SupervisorOptions = {
+    words: [],
+    prefixes: [],
+    lists: 'auto',
+    templates: [],
+    ...times,
+    ...given,
+  };
   return { outcome: supervise({ client: own, options, signal, reporter }), notes, printed };
 }
 
@@ -61,7 +68,12 @@ it('without a program, ends after one delivery or on abort', async () => {
   await client.set('web/port', '80');
   const options: Partial<SupervisorOptions> = {
     prefixes: ['web/'],
-    templates: [{ render: async ([entry]) => `${entry?.name} ${entry?.value}`, target: undefined }],
+    templates: [
+      {
+        render: async ([entry]) => Buffer.from(`${entry?.name} ${entry?.value}`),
+        target: undefined,
+      },
+    ],
   };
   const once = start({ ...options, once: true });
   expect([await once.outcome, once.printed]).toEqual(['delivered', ['port 80']]);
@@ -78,7 +90,7 @@ it('delivers the keys of a cluster that was rolled back, and follows it from the
   old.server.store.put('web/port', '80');
   const options: Partial<SupervisorOptions> = {
     prefixes: ['web/'],
-    templates: [{ render: async ([entry]) => `${entry?.value}`, target: undefined }],
+    templates: [{ render: async ([entry]) => Buffer.from(`${entry?.value}`), target: undefined }],
   };
   const stopping = new AbortController();
   const { outcome, printed, notes } = start(options, stopping.signal, old.client());

@@ -5,8 +5,9 @@ import { MokvError } from '../shared/errors.ts';
 import { orFailure, unreachableCodes } from '../shared/failures.ts';
 import { quoted } from '../shared/text/quoted.ts';
 import type { DeliveryChanges } from './delivery/delivery.ts';
-import type { Keys } from './keys/key-entries.ts';
+import { type Keys, type Layers, valuesOf } from './keys/key-entries.ts';
 import { LostKeys } from './keys/lost-keys.ts';
+import { mergeLayers } from './keys/merge-layers.ts';
 import { WatchedKeys } from './keys/watched-keys.ts';
 import { Launcher } from './process/launcher.ts';
 import { Rollout } from './rollout/rollout.ts';
@@ -90,9 +91,9 @@ class Supervisor {
     if (read === false) return;
     const keys = read instanceof MokvError ? await this.#fromCache(read) : read;
     // If all prefixes are empty, the delivery fails.
-    if (!options.allowEmpty && keys.entries.length > 0) {
+    if (!options.allowEmpty && valuesOf(keys.entries).length > 0) {
       const hint = 'if it is optional, add --allow-empty';
-      for (const { prefix } of keys.sections.filter(({ entries }) => entries.length === 0)) {
+      for (const { prefix } of keys.sections.filter((one) => valuesOf(one.entries).length === 0)) {
         const message = `no keys found under ${quoted(prefix)}`;
         reporter.warn({ check: 'empty-prefix', message, hint });
       }
@@ -113,7 +114,7 @@ class Supervisor {
    */
   async #readAtStart(): Promise<Keys> {
     const { signal } = this.#context;
-    const keys = await this.#keys.read(signal);
+    const keys = this.#merge(await this.#keys.read(signal));
     const attempt = await this.#rollout?.findUnverifiedAttempt(keys, signal);
     if (!attempt || !this.#rollout) return keys;
     const halted = this.#rollout.haltedError(attempt);
@@ -124,7 +125,12 @@ class Supervisor {
     const earlier = await orFailure(this.#keys.read(signal, { past }), ['COMPACTED']);
     if (earlier instanceof MokvError) throw halted;
     this.#notes.report(`using keys from revision ${past.revision}: ${halted.message}`);
-    return earlier;
+    return this.#merge(earlier);
+  }
+
+  #merge(read: Layers): Keys {
+    const layers = read.sections.map(({ entries }) => entries);
+    return { ...read, entries: mergeLayers(layers, this.#context.options.lists) };
   }
 
   async #fromCache(failure: MokvError): Promise<Keys> {
@@ -193,7 +199,7 @@ class Supervisor {
 
   async #read(signal: AbortSignal): Promise<Keys> {
     const keys = await this.#keys.read(signal, { mayBeDenied: true });
-    return this.#lostKeys.restore(this.#accepted, keys, signal);
+    return this.#merge(await this.#lostKeys.restore(this.#accepted, keys, signal));
   }
 
   async #applyNow(signal: AbortSignal): Promise<Keys> {

@@ -5,6 +5,7 @@ import type { Risk } from '../shared/safety-checks.ts';
 import type { CacheFile } from './delivery/cache-file.ts';
 import type { VariableOptions } from './delivery/environment-variables.ts';
 import type { TemplateFile } from './delivery/output-files.ts';
+import type { ListMode } from './keys/merge-layers.ts';
 import type { Hook } from './process/run-hook.ts';
 
 export interface SupervisorContext {
@@ -20,6 +21,7 @@ export interface SupervisorOptions {
   readonly words: readonly string[];
   /** Later prefixes take precedence. Empty if the service is only registered. */
   readonly prefixes: readonly string[];
+  readonly lists: ListMode;
   readonly allowEmpty?: boolean | undefined;
   /** Accepts the readable part of a prefix. Otherwise, a partly readable prefix counts as unreadable. */
   readonly allowPartial?: boolean | undefined;
@@ -74,6 +76,6 @@ export interface Reporter extends ContactListeners {
   /** Called after the first delivery. */
   readonly onStarted: () => void;
   /** Receives the output of the templates that have no target file. */
-  readonly print: (text: string) => Promise<void>;
+  readonly print: (output: Buffer) => Promise<void>;
   readonly validateOutput: Writable;
 }

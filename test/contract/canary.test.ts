@@ -128,8 +128,7 @@ function stored(read: () => Promise<unknown>): Reader {
 }
 
 function rendered(template: string): Reader {
-  return (value) =>
-    parseTemplate(template, 'in', () => undefined)([{ key: 'a', name: 'a', value }]);
+  return (value) => parseTemplate(template, 'in')([{ key: 'a', name: 'a', value }]);
 }
 
 function configure(env: Record<string, string>) {
@@ -228,6 +227,7 @@ const others: readonly Row[] = [
     `x == ${canary}`,
     rendered('{{ keys | where_exp: "x", key.a }}'),
   ],
+  ['Base64', 'reading the key "a"', `${canary}!`, rendered('{{ key.a | base64_decode }}')],
   ['a time zone', 'cannot process', canary, rendered('{{ 0 | date: "%H", key.a }}')],
   [
     'a variable of run',

@@ -2,7 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
 import { wrapError } from '../../shared/failures.ts';
 import { privateMode } from '../../shared/files/replace-files.ts';
-import type { Keys } from '../keys/key-entries.ts';
+import type { ValueType } from '../../shared/keys/value-type.ts';
+import { entriesFrom, type Keys } from '../keys/key-entries.ts';
+import { type ListMode, mergeLayers } from '../keys/merge-layers.ts';
 import { readOutput, replaceFiles } from './output-files.ts';
 
 /**
@@ -11,31 +13,42 @@ import { readOutput, replaceFiles } from './output-files.ts';
  */
 const fileHeader = '{"mokv_run_cache":';
 
+/** What the keys depend on, so that a staging cache is never used to start a production program. */
+interface Source {
+  readonly cluster: unknown;
+  readonly prefixes: readonly string[];
+  readonly lists: ListMode;
+}
+
 interface Content {
   readonly source: unknown;
   readonly revision: number;
-  readonly keys: readonly (readonly [key: string, name: string, base64: string])[];
+  readonly keys: readonly (readonly [
+    key: string,
+    name: string,
+    base64: string,
+    ValueType | null,
+  ])[];
 }
 
 /** Caches the last accepted keys so the program can start while the cluster is unreachable. */
 export class CacheFile {
   readonly #path: string;
-  /** Identifies the cluster and prefixes, so a staging cache is never used to start a production program. */
-  readonly #source: object;
+  readonly #source: Source;
 
-  private constructor(path: string, source: object) {
+  private constructor(path: string, source: Source) {
     this.#path = path;
     this.#source = source;
   }
 
-  static async open(path: string, source: object): Promise<CacheFile> {
+  static async open(path: string, source: Source): Promise<CacheFile> {
     await readCache(path);
     return new CacheFile(path, source);
   }
 
   async save({ revision, entries }: Keys): Promise<void> {
     const keys = entries.map(
-      ({ key, name, value }) => [key, name, value.toString('base64')] as const,
+      (one) => [one.key, one.name, one.value.toString('base64'), one.valueType ?? null] as const,
     );
     const content: Content = { source: this.#source, revision, keys };
     const bytes = Buffer.from(`${fileHeader}${JSON.stringify(content)}}\n`);
@@ -57,7 +70,12 @@ export class CacheFile {
     const copy = parseCache(file.bytes);
     if (copy === undefined) throw unusable('is corrupt');
     if (isDeepStrictEqual(copy.source, this.#source)) return copy;
-    throw unusable('was written for different prefixes or endpoints');
+    const { lists, ...source } = this.#source;
+    if (!isDeepStrictEqual(copy.source, source))
+      throw unusable('was written for different prefixes, list flags or endpoints');
+    // 0.6.0 recorded no list mode, and merged by index.
+    const layers = source.prefixes.map((prefix) => entriesFrom(prefix, copy.entries));
+    return { ...copy, entries: mergeLayers(layers, lists) };
   }
 }
 
@@ -73,10 +91,11 @@ async function readCache(path: string): ReturnType<typeof readOutput> {
 function parseCache(bytes: Buffer): (Keys & Pick<Content, 'source'>) | undefined {
   try {
     const { source, revision, keys }: Content = JSON.parse(bytes.toString()).mokv_run_cache;
-    const entries = keys.map(([key, name, text]) => ({
+    const entries = keys.map(([key, name, text, type]) => ({
       key,
       name,
       value: Buffer.from(text, 'base64'),
+      valueType: type ?? undefined,
     }));
     return { source, revision, entries, sections: [] };
   } catch {

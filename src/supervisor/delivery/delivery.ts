@@ -3,13 +3,18 @@ import { MokvError } from '../../shared/errors.ts';
 import { keepNamesHint } from '../../shared/keys/variable-names.ts';
 import { sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import type { Entry } from '../keys/key-entries.ts';
+import { type Entry, rejectOverridden, valuesOf } from '../keys/key-entries.ts';
 import type { Launcher } from '../process/launcher.ts';
 import { runHook } from '../process/run-hook.ts';
 import { StatusReporter } from '../status-reporter.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
 import { DirectoryClaim } from './directory-claim.ts';
-import { buildVariables, type VariableOptions, type Variables } from './environment-variables.ts';
+import {
+  buildVariables,
+  markOverridden,
+  type VariableOptions,
+  type Variables,
+} from './environment-variables.ts';
 import { KeyDirectory } from './key-directory.ts';
 import { renderFiles, replaceFiles } from './output-files.ts';
 import { PendingReload } from './pending-reload.ts';
@@ -39,7 +44,7 @@ export class Delivery {
   readonly #launcher: Launcher;
   readonly #renamedNotes: StatusReporter;
   #shadowed: readonly string[] = [];
-  #entries: readonly Entry[] = [];
+  #values: readonly Entry[] = [];
 
   constructor(context: SupervisorContext, launcher: Launcher) {
     this.#context = context;
@@ -55,15 +60,16 @@ export class Delivery {
   async wouldChange(entries: readonly Entry[]): Promise<boolean> {
     const { changed } = await this.#prepare(entries);
     const isDirectoryOutdated =
-      this.directory !== undefined && !haveSameContent(entries, this.#entries);
+      this.directory !== undefined && !haveSameContent(valuesOf(entries), this.#values);
     return changed.variables || changed.files || isDirectoryOutdated;
   }
 
   async deliver(entries: readonly Entry[], options: DeliverOptions): Promise<DeliveryChanges> {
     const { templates, validate } = this.#context.options;
-    const { variables, files, changed } = await this.#prepare(entries);
+    const { variables, files, changed, marked } = await this.#prepare(entries);
+    const values = valuesOf(entries);
     const printed = await Promise.all(
-      templates.map(({ render, target }) => (target ? '' : render(entries))),
+      templates.flatMap(({ render, target }) => (target ? [] : render(marked))),
     );
     const replace = async (...folder: readonly string[]): Promise<void> => {
       if (!changed.files && !changed.variables) return;
@@ -85,33 +91,35 @@ export class Delivery {
     };
     if (this.directory === undefined) await replace();
     else {
-      await this.directory.update(entries, (folder, isChanged) => {
+      await this.directory.update(values, (folder, isChanged) => {
         changed.files ||= isChanged;
         return replace(folder);
       });
     }
-    await this.#context.reporter.print(printed.join(''));
+    await this.#context.reporter.print(Buffer.concat(printed));
     this.variables = variables;
-    this.#entries = entries;
+    this.#values = values;
     if (changed.files || changed.variables) this.changeCount += 1;
     return changed;
   }
 
   async #prepare(entries: readonly Entry[]) {
     const { options } = this.#context;
-    if (entries.length === 0 && !options.allowEmpty) {
+    if (valuesOf(entries).length === 0 && !options.allowEmpty) {
       const prefixes = options.prefixes.map(quoted).join(' or ');
       throw new MokvError('NOT_FOUND', `no keys found under ${prefixes}`, {
         hint: 'if this is expected, add --allow-empty',
       });
     }
     const variables = options.variables ? this.#resolveVariables(entries, options.variables) : {};
-    const files = await renderFiles(options.templates, entries, options.mode);
+    const marked = markOverridden(entries, options.prefixes, options.variables);
+    if (this.directory) marked.forEach(rejectOverridden);
+    const files = await renderFiles(options.templates, marked, options.mode);
     const changed: DeliveryChanges = {
       variables: !isDeepStrictEqual(variables, this.variables),
       files: files.some(({ isChanged }) => isChanged),
     };
-    return { variables, files, changed };
+    return { variables, files, changed, marked };
   }
 
   #resolveVariables(entries: readonly Entry[], options: VariableOptions): Variables {

@@ -9,7 +9,7 @@ import {
   variableName,
   verbatimName,
 } from '../../shared/keys/variable-names.ts';
-import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
+import { type Entry, entriesFrom, invalidKeyError, valuesOf } from '../keys/key-entries.ts';
 
 /**
  * Environment size limits. Above them, the OS might fail to start the new process after the old one has already been
@@ -75,20 +75,45 @@ export function buildVariables(
   return { variables: decodeValues(named), shadowed, renamed };
 }
 
+/** Sets `overriddenBy` on `db/host` if a later prefix has `DB_HOST`, whether or not the run sets variables. */
+export function markOverridden(
+  entries: readonly Entry[],
+  prefixes: readonly string[],
+  options: VariableOptions = {},
+): Entry[] {
+  const { nameOf, wanted } = selectVariables(entries, options);
+  const winners = new Map<string, Entry>();
+  const marked = new Map<Entry, Entry>();
+  for (const prefix of new Set(prefixes.toReversed())) {
+    const own = entriesFrom(prefix, wanted).map((one) => [nameOf(one.name), one] as const);
+    for (const [name, entry] of own) {
+      const later = name && winners.get(name);
+      if (later && !later.value.equals(entry.value))
+        marked.set(entry, { ...entry, overriddenBy: later });
+    }
+    for (const [name, entry] of own) if (name) winners.getOrInsert(name, entry);
+  }
+  return entries.map((entry) => marked.get(entry) ?? entry);
+}
+
+function selectVariables(entries: readonly Entry[], { keepNames, skipped }: VariableOptions) {
+  const nameOf = keepNames ? verbatimName : variableName;
+  const isSkipped = createMatcher(skipped);
+  const wanted = valuesOf(entries).filter((one) => !isSkipped(nameOf(one.name) ?? one.name, one));
+  return { nameOf, wanted };
+}
+
 function byName(
   entries: readonly Entry[],
   prefixes: readonly string[],
-  { keepNames, skipped }: VariableOptions,
+  options: VariableOptions,
 ): Map<string, Entry> {
-  const nameOf = keepNames ? verbatimName : variableName;
-  const isSkipped = createMatcher(skipped);
-  const wanted = entries.filter((entry) => !isSkipped(nameOf(entry.name) ?? entry.name, entry));
+  const { nameOf, wanted } = selectVariables(entries, options);
   try {
     return new Map(
-      prefixes.flatMap((prefix) => {
-        const own = wanted.filter(({ key, name }) => key === prefix + name);
-        return [...byVariableName(own, prefix, nameOf)];
-      }),
+      prefixes.flatMap((prefix) => [
+        ...byVariableName(entriesFrom(prefix, wanted), prefix, nameOf),
+      ]),
     );
   } catch (error) {
     if (!(error instanceof MokvError)) throw error;

@@ -48,7 +48,10 @@ interface Delivery {
 }
 
 async function deliver(names: string[], { text = 'new', mode, validate }: Delivery = {}) {
-  const templates = names.map((name) => ({ render: async () => text, target: at(name) }));
+  const templates = names.map((name) => ({
+    render: async () => Buffer.from(text),
+    target: at(name),
+  }));
   await replaceFiles(await renderFiles(templates, [], mode), async (paths) => validate?.(paths));
 }
 

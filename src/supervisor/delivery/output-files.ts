@@ -13,7 +13,7 @@ import { type OutputFile, type StagedFile, stageFile, toWriteError } from './sta
 const limits = { bytesMax: 256 * 1024 * 1024 } as const;
 
 export interface TemplateFile {
-  readonly render: (entries: readonly Entry[]) => Promise<string>;
+  readonly render: (entries: readonly Entry[]) => Promise<Buffer>;
   /** Absolute output path with symlinks unresolved, or undefined to print the result. */
   readonly target: string | undefined;
 }
@@ -31,7 +31,7 @@ export async function renderFiles(
   const files: RenderedFile[] = [];
   for (const { render, target } of templates) {
     if (target === undefined) continue;
-    const bytes = Buffer.from(await render(entries));
+    const bytes = await render(entries);
     const { path, old } = await readOutput(target);
     // Check again for duplicate outputs, because a symlink may have been retargeted since startup.
     if (files.some((file) => file.path === path)) {

@@ -1,9 +1,11 @@
+import { isUtf8 } from 'node:buffer';
 import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { MokvError } from '../../shared/errors.ts';
 import { absolutePath, followLinks } from '../../shared/files/follow-links.ts';
-import { readTextFile } from '../../shared/files/small-file.ts';
-import { type Risk, refusal } from '../../shared/safety-checks.ts';
+import { readSmallFile } from '../../shared/files/small-file.ts';
+import { positionAt } from '../../shared/formats/text.ts';
+import { refusal } from '../../shared/safety-checks.ts';
 import type { TemplateFile } from './output-files.ts';
 
 export interface TemplatePaths {
@@ -15,7 +17,6 @@ export interface TemplatePaths {
 export async function readTemplates(
   pairs: readonly TemplatePaths[],
   cache: string | undefined,
-  warn: (risk: Risk) => void,
 ): Promise<TemplateFile[]> {
   const folder = [...pairs.map(({ target }) => target), cache].find((path) => path?.endsWith('/'));
   if (folder !== undefined) {
@@ -39,10 +40,21 @@ export async function readTemplates(
     }
     if (identity) taken.add(identity);
     const { parseTemplate } = await import('../templates/parse-template.ts');
-    const text = await readTextFile(pair.source);
-    files.push({ render: parseTemplate(text, pair.source, warn), target });
+    files.push({ render: parseTemplate(await readExactText(pair.source), pair.source), target });
   }
   return files;
+}
+
+/** A template's own text is output, so nothing is converted: not its encoding, BOM or line endings. */
+async function readExactText(path: string): Promise<string> {
+  const { bytes } = await readSmallFile(path);
+  const text = bytes.toString();
+  // UTF-16 without a BOM can be valid UTF-8, in which no tag would be found.
+  const offset = text.search(isUtf8(bytes) ? /\{\0[{%]/ : /\uFFFD/);
+  if (offset === -1) return text;
+  throw new MokvError('CONFIG', `${path}:${positionAt(text, offset).line}: the line is not UTF-8`, {
+    hint: "save the template as UTF-8; use 'file' to detect its encoding and 'iconv' to convert it",
+  });
 }
 
 /**

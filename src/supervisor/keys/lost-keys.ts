@@ -2,9 +2,17 @@ import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
-import { type Entry, type Keys, mergeSections, type Section } from './key-entries.ts';
+import {
+  type Entry,
+  entriesFrom,
+  type Keys,
+  type Layers,
+  type Section,
+  valuesOf,
+} from './key-entries.ts';
 
 interface Loss {
+  /** What to use instead of the section's entries. */
   readonly entries: readonly Entry[];
   readonly reason: string;
 }
@@ -27,20 +35,20 @@ export class LostKeys {
   }
 
   /** Returns `after` with the values that it has lost since `before`. */
-  async restore(before: Keys, after: Keys, signal: AbortSignal): Promise<Keys> {
+  async restore(before: Keys, after: Layers, signal: AbortSignal): Promise<Layers> {
     const sections: Section[] = [];
     for (const section of after.sections) {
       const loss = await this.#findLoss(before, section, signal);
       this.#report(section, loss);
-      sections.push({ ...section, entries: section.entries.concat(loss?.entries ?? []) });
+      sections.push({ ...section, entries: loss?.entries ?? section.entries });
     }
-    return mergeSections(after.revision, sections);
+    return { ...after, sections };
   }
 
   async #findLoss(before: Keys, section: Section, signal: AbortSignal): Promise<Loss | undefined> {
     const { client, options } = this.#context;
     const { prefix, access } = section;
-    const used = before.entries.filter(({ key, name }) => key === prefix + name);
+    const used = entriesFrom(prefix, before.entries);
     // Keys from the cache file have no sections.
     const last = before.sections.find((one) => one.prefix === prefix)?.entries ?? used;
     // This applies even with `allowEmpty`, because the prefix is not known to be empty.
@@ -55,11 +63,12 @@ export class LostKeys {
     }
     if (hidden[0]) {
       const reason = `has keys that are no longer readable, such as ${quoted(hidden[0].key)}`;
-      return { entries: hidden, reason };
+      return { entries: section.entries.concat(hidden), reason };
     }
-    return present.size === 0 && used.length > 0
-      ? { entries: last, reason: 'is empty' }
-      : undefined;
+    // Markers alone are not keys, but losing the last one would bring back the list that it had replaced.
+    const lost = present.size === 0 ? used : valuesOf(used);
+    const isEmptied = lost.length > 0 && valuesOf(section.entries).length === 0;
+    return isEmptied ? { entries: last, reason: 'is empty' } : undefined;
   }
 
   #report({ prefix, access }: Section, loss: Loss | undefined): void {

@@ -10,13 +10,7 @@ import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { StatusReporter } from '../status-reporter.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
-import {
-  type Entry,
-  invalidKeyError,
-  type Keys,
-  mergeSections,
-  type Section,
-} from './key-entries.ts';
+import { type Entry, invalidKeyError, type Layers, type Section } from './key-entries.ts';
 
 const limits = {
   /** Maximum debounce delay under continuous changes, as a multiple of `settleMs`. */
@@ -51,10 +45,10 @@ export class WatchedKeys {
   }
 
   /**
-   * Reads and merges the keys under all prefixes. The read is linearizable, so a leaderless cluster returns an error
+   * Reads the keys under all prefixes. The read is linearizable, so a leaderless cluster returns an error
    * rather than an incomplete set of keys.
    */
-  async read(signal: AbortSignal, { past, mayBeDenied }: ReadMode = {}): Promise<Keys> {
+  async read(signal: AbortSignal, { past, mayBeDenied }: ReadMode = {}): Promise<Layers> {
     const { prefixes } = this.#context.options;
     const { rolledBack } = this.#context.client;
     this.#readRevision = Math.max(this.#readRevision, this.#changedRevision);
@@ -69,7 +63,7 @@ export class WatchedKeys {
       );
     }
     if (!rolledBack.aborted) this.#readRevision = revision;
-    return mergeSections(past?.revision ?? revision, sections);
+    return { revision: past?.revision ?? revision, sections };
   }
 
   /**
@@ -142,12 +136,13 @@ export class WatchedKeys {
     // Skip the read for revision 0, at which the store was empty. The server would interpret 0 as the current revision.
     for await (const item of revision === 0 ? [] : client.rangeAll({ prefix }, read)) {
       if (item.type !== 'item') continue;
-      const { key, rawKey, value } = item;
+      const { key, rawKey, value, valueType } = item;
       if (rawKey) throw invalidKeyError(key, 'is not UTF-8', 'delete the key with an etcd client');
-      // Skip the empty folder markers found in Consul exports.
-      if (key.endsWith('/') && value.length === 0) continue;
-      entries.push({ key, name: key.slice(prefix.length), value: Buffer.from(value) });
-      hash.update(JSON.stringify([key, value.length])).update(value);
+      // Skip the untyped folder keys found in Consul exports.
+      if (key.endsWith('/') && value.length === 0 && !valueType) continue;
+      entries.push({ key, name: key.slice(prefix.length), value: Buffer.from(value), valueType });
+      // Instances of all versions must agree on the digest of untyped keys.
+      hash.update(JSON.stringify([key, value.length]) + (valueType ?? '')).update(value);
     }
     return { prefix, entries, digest: hash.digest('hex').slice(0, 16), access };
   }

@@ -1,40 +1,54 @@
-import { Drop, type Liquid, toValue } from 'liquidjs';
 import { MokvError } from '../../shared/errors.ts';
-import { isExportedTyped, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
+import { listLength } from '../../shared/keys/lists.ts';
+import { isMarker } from '../../shared/keys/value-type.ts';
+import { parseScalar, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
 import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
-import { createMap, decodeValue, lazyProperty } from './lazy-values.ts';
-import type { Budget } from './step-budget.ts';
-import { wrapFilters, wrapOperators } from './wrap-liquid.ts';
+import { decodeValue } from './text-and-bytes.ts';
+import type { ValueReader } from './value-reader.ts';
+import { WrappedValue } from './wrap-liquid.ts';
 
 interface Leaf {
   readonly entry: Entry;
   readonly path: readonly string[];
 }
 
-const mapSizes = new WeakMap<object, number>();
+/** The lists and maps of `data` that are only a marker. A condition treats them like a missing key. */
+export const emptyCollections = new WeakSet<object>();
 
 /** Builds the `data` variable of a folder `depth` levels deep, with the nesting and types of `mokv export -o yaml`. */
-export function createData(entries: readonly Entry[], depth: number, budget: Budget): object {
+export function createData(entries: readonly Entry[], depth: number, reader: ValueReader): object {
   const leaves = entries.map((entry) => {
     const path = toYamlPath(entry.name);
     // `toYamlPath` keeps a Kubernetes label such as `app.kubernetes.io/name` as one segment. Split the label at its
     // slash if the template accesses the domain as a folder, as in `folder["app.kubernetes.io"].data`.
     return { entry, path: path.length > depth ? path : entry.name.split('/') };
   });
-  return createCollection(leaves, depth, budget);
+  return createCollection(leaves, depth, reader);
 }
 
-function createCollection(leaves: readonly Leaf[], depth: number, budget: Budget): object {
-  const groups = Map.groupBy(leaves, ({ path }) => path[depth] ?? '');
-  const isList = groups.size > 0 && [...groups].every((_, index) => groups.has(`${index}`));
-  const collection = isList ? [] : createMap();
+function createCollection(leaves: readonly Leaf[], depth: number, reader: ValueReader): object {
+  // A marker's name ends with a slash, so its path ends with an empty segment.
+  const marker = leaves.find(({ entry, path }) => isMarker(entry) && path.length === depth + 1);
+  const children = leaves.filter((leaf) => leaf !== marker);
+  const groups = Map.groupBy(children, ({ path }) => path[depth] ?? '');
+  const length = listLength([...groups.keys()], marker?.entry.valueType);
+  const collection = length === undefined ? createMap() : Array(length).fill(null);
   for (const [name, group] of groups) {
-    const property = lazyProperty(budget, () => createNode(group, depth + 1, budget));
-    Object.defineProperty(collection, name, property);
+    const entry = group.find(({ path }) => path.length === depth + 1)?.entry;
+    const below = group.filter(({ path }) => path.length > depth + 1);
+    const key = below.length === 0 ? entry?.key : undefined;
+    const create = (): unknown => createNode(entry, below, depth + 1, reader);
+    Object.defineProperty(collection, name, reader.lazyProperty(key, create));
   }
-  if (isList) return collection;
-  mapSizes.set(collection, groups.size);
+  if (length !== undefined) return collection;
   return Object.defineProperty(collection, Symbol.toPrimitive, { value: rejectAsText });
+}
+
+/**
+ * Creates a map with `size` undefined. Otherwise Liquid would return the entry count for a missing key named "size".
+ */
+export function createMap(): object {
+  return Object.defineProperty({}, 'size', { configurable: true });
 }
 
 /** Prevents filters such as `append` and `join` from printing "[object Object]". */
@@ -42,45 +56,60 @@ function rejectAsText(): never {
   throw new MokvError('CONFIG', 'a map cannot be used as text or as a number');
 }
 
-function createNode(leaves: readonly Leaf[], depth: number, budget: Budget): unknown {
-  const entry = leaves.find(({ path }) => path.length === depth)?.entry;
-  const below = leaves.filter(({ path }) => path.length > depth);
-  if (entry && below.length === 0) return parseScalar(decodeValue(entry));
-  const collection = createCollection(below, depth, budget);
+function createNode(
+  entry: Entry | undefined,
+  below: readonly Leaf[],
+  depth: number,
+  reader: ValueReader,
+): unknown {
+  if (entry && below.every((leaf) => isMarker(leaf.entry))) return createScalar(entry);
+  const collection = createCollection(below, depth, reader);
+  if (Object.keys(collection).length === 0) emptyCollections.add(collection);
   // If a folder also exists as a key with an empty value, ignore that key as a placeholder, as `mokv export` does.
   return entry?.value.length ? new ValueAndFolder(entry.key, collection) : collection;
 }
 
-function parseScalar(text: string): unknown {
-  if (text === 'false') return storedFalse;
-  return isExportedTyped(text) ? JSON.parse(text) : text;
+/** There is one instance per spelling and type, because `uniq` and `group_by` compare by identity. */
+const keywords = new Map<string, Keyword>();
+
+function createScalar(entry: Entry): unknown {
+  const text = decodeValue(entry);
+  const value = parseScalar(text, entry.valueType);
+  if (`${value}` === text && text !== 'false') return value;
+  return keywords.getOrInsertComputed(`${typeof value} ${text}`, () => new Keyword(text, value));
 }
 
 /**
- * Base class for values that need special handling in filters. Liquid unwraps a `Drop` with `valueOf`, so an instance
- * behaves like the plain value, but filters can still detect its class.
+ * A stored `false`, `False`, `True` or blank. It prints as it was stored, has its type in `json`, and has its `meaning`
+ * in a condition, where even the string "false" is false.
  */
-export abstract class WrappedValue extends Drop {
-  abstract override valueOf(): unknown;
+export class Keyword extends WrappedValue {
+  readonly #text: string;
+  readonly #typed: unknown;
 
-  override toString(): string {
-    return `${this.valueOf()}`;
+  constructor(text: string, typed: unknown) {
+    super();
+    this.#text = text;
+    this.#typed = typed;
   }
 
-  toJSON(): unknown {
-    return this.valueOf();
+  static meaningOf(value: unknown): unknown {
+    if (!(value instanceof Keyword)) return value;
+    return value.#text === 'false' ? false : value.#typed;
+  }
+
+  override valueOf(): string {
+    return this.#text;
+  }
+
+  override toJSON(): unknown {
+    return this.#typed;
+  }
+
+  [Symbol.toPrimitive](hint: string): unknown {
+    return hint === 'number' ? Keyword.meaningOf(this) : this.#text;
   }
 }
-
-/**
- * Represents a key whose value is `false`. Liquid's `default` filter treats a plain false as missing, so without this
- * wrapper `data.tls | default: true` would override the stored value.
- */
-const storedFalse = new (class extends WrappedValue {
-  override valueOf(): boolean {
-    return false;
-  }
-})();
 
 /**
  * A name that is both a key and a folder, such as `db` when `db/host` also exists. Templates can read `data.db.host`,
@@ -110,29 +139,8 @@ class ValueAndFolder extends WrappedValue {
   }
 }
 
-/**
- * Adapts Liquid's filters and operators to the maps and booleans in the `data` template variable. All other values keep
- * Liquid's default behavior.
- */
-export function adaptEngineToData(liquid: Liquid): void {
-  wrapFilters(liquid, ['default'], (run, [value]) => (value === storedFalse ? value : run()));
-  // Make the `size` filter count a map's entries. By default, Liquid returns the entry named "size", or 0 if there is
-  // none.
-  wrapFilters(liquid, ['size'], (run, [value]) => mapSizes.get(toValue(value)) ?? run());
-  // Liquid's `contains` supports only strings and lists, and would always return false for a map.
-  wrapOperators(liquid, ['contains'], (run, [map, name]) =>
-    mapSizes.has(toValue(map)) ? Object.prototype.propertyIsEnumerable.call(map, `${name}`) : run(),
-  );
-  // Convert `storedFalse` to a plain false, because Liquid doesn't unwrap it when comparing with its `blank` literal.
-  wrapOperators(liquid, ['==', '!='], (run, operands) => run(operands.map(unwrapFalse)));
-}
-
 /** Returns the map whose entries `value.NAME` reads, if there is one. */
 export function toMap(value: unknown): object | undefined {
   const map = value instanceof ValueAndFolder ? value.toLiquid() : value;
   return map && Object.getPrototypeOf(map) === Object.prototype ? map : undefined;
-}
-
-export function unwrapFalse(value: unknown): unknown {
-  return value === storedFalse ? false : value;
 }

@@ -1,22 +1,22 @@
 import { Drop } from 'liquidjs';
-import type { Entry } from '../keys/key-entries.ts';
-import { createData } from './data-variable.ts';
-import { createMap, decodeValue, lazyProperty, memoize } from './lazy-values.ts';
-import type { Budget } from './step-budget.ts';
+import { type Entry, valuesOf } from '../keys/key-entries.ts';
+import { createData, createMap } from './data-variable.ts';
+import { decodeValue } from './text-and-bytes.ts';
+import { memoize, type ValueReader } from './value-reader.ts';
 
 /**
  * Creates the variables for one render. Values are decoded lazily, so a binary value only affects templates that read
  * it.
  */
-export function createView(entries: readonly Entry[], budget: Budget): object {
-  return createFolderView('', new Folder(sortListItems(entries), '', budget));
+export function createView(entries: readonly Entry[], reader: ValueReader): object {
+  return createFolderView('', new Folder(sortListItems(entries), '', reader));
 }
 
 /** Matches a list index in a key, such as the 10 in `rules/10`, `rules/10/x` and `hosts[10]`. */
 const listIndex = /(?<=^|\/)(?:0|[1-9]\d{0,14})(?=\/|$)|(?<=\[)(?:0|[1-9]\d{0,14})(?=\])/g;
 
 /**
- * Sorts by name, with list indexes in numeric order. Unlike `inferLists`, this allows gaps left by null or deleted
+ * Sorts by name, with list indexes in numeric order. Unlike `findLists`, this allows gaps left by null or deleted
  * items. Sequences that don't start at 0 or 1, such as ports, sort as ordinary names.
  */
 function sortListItems(entries: readonly Entry[]): Entry[] {
@@ -43,33 +43,35 @@ class Folder {
   readonly #entries: readonly Entry[];
   /** The folder's path with a trailing slash, or an empty string for the root. */
   readonly #path: string;
-  readonly #budget: Budget;
+  readonly #reader: ValueReader;
 
-  constructor(entries: readonly Entry[], path: string, budget: Budget) {
+  constructor(entries: readonly Entry[], path: string, reader: ValueReader) {
     this.#entries = entries;
     this.#path = path;
-    this.#budget = budget;
+    this.#reader = reader;
   }
 
   readonly key = memoize((): object => {
     const key = createMap();
-    for (const entry of this.#entries)
+    for (const entry of valuesOf(this.#entries))
       Object.defineProperty(key, this.#nameOf(entry), this.#valueOf(entry));
     return key;
   });
 
   readonly keys = memoize((): object[] =>
-    this.#entries.map((entry) =>
+    valuesOf(this.#entries).map((entry) =>
       Object.defineProperty({ name: this.#nameOf(entry) }, 'value', this.#valueOf(entry)),
     ),
   );
 
   readonly folders = memoize((): object[] =>
-    Array.from(this.#children(), ([name, child]) => createFolderView(name, child)),
+    [...this.#children()]
+      .filter(([, child]) => valuesOf(child.#entries).length > 0)
+      .map(([name, child]) => createFolderView(name, child)),
   );
 
   readonly data = memoize((): object =>
-    createData(this.#entries, this.#path.split('/').length - 1, this.#budget),
+    createData(this.#entries, this.#path.split('/').length - 1, this.#reader),
   );
 
   readonly #children = memoize((): Map<string, Folder> => {
@@ -87,7 +89,7 @@ class Folder {
   }
 
   #createChild(name: string, entries: readonly Entry[]): Folder {
-    return new Folder(entries, `${this.#path}${name}/`, this.#budget);
+    return new Folder(entries, `${this.#path}${name}/`, this.#reader);
   }
 
   #nameOf(entry: Entry): string {
@@ -95,7 +97,7 @@ class Folder {
   }
 
   #valueOf(entry: Entry): PropertyDescriptor {
-    return lazyProperty(this.#budget, () => decodeValue(entry));
+    return this.#reader.lazyProperty(entry.key, () => decodeValue(entry));
   }
 }
 

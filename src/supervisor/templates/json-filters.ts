@@ -1,8 +1,7 @@
-import { CaseTag, Drop, type Liquid, type Template as Node, toValue } from 'liquidjs';
+import type { Liquid } from 'liquidjs';
 import { MokvError } from '../../shared/errors.ts';
 import { parseExactJson } from '../../shared/formats/json.ts';
-import { WrappedValue } from './data-variable.ts';
-import { wrapFilters, wrapValue } from './wrap-liquid.ts';
+import { WrappedValue, wrapFilters } from './wrap-liquid.ts';
 
 const integer = /^-?\d+$/;
 const arithmetic = 'abs at_least at_most ceil divided_by floor minus modulo plus round times'.split(
@@ -19,31 +18,6 @@ export function registerJsonFilters(liquid: Liquid): void {
   wrapFilters(liquid, arithmetic, (run, operands) =>
     run(operands.map((operand) => (operand instanceof ExactNumber ? Number(operand) : operand))),
   );
-}
-
-/**
- * Makes `{% case %}` compare an `ExactNumber` numerically. The tag calls `valueOf` on its operand, which would turn the
- * number into a string. Boxing the number makes that call return the `ExactNumber` itself.
- */
-export function keepExactNumbersInCase(node: Node): void {
-  if (!(node instanceof CaseTag)) return;
-  wrapValue(node.value, (run) => {
-    const value = run();
-    return value instanceof ExactNumber ? new Boxed(value) : value;
-  });
-}
-
-class Boxed extends Drop {
-  readonly #value: unknown;
-
-  constructor(value: unknown) {
-    super();
-    this.#value = value;
-  }
-
-  override valueOf(): unknown {
-    return this.#value;
-  }
 }
 
 /**
@@ -68,11 +42,8 @@ function significantDigits(text: string): string | undefined {
   return /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0];
 }
 
-/**
- * A JSON number too precise for a double. It prints as its source text and compares numerically, through Liquid's
- * `Comparable` methods.
- */
-class ExactNumber extends WrappedValue {
+/** A JSON number too precise for a double. It prints as its source text. */
+export class ExactNumber extends WrappedValue {
   readonly #text: string;
 
   constructor(text: string) {
@@ -91,35 +62,5 @@ class ExactNumber extends WrappedValue {
   [Symbol.toPrimitive](hint: string): string | number | bigint {
     if (hint !== 'number') return this.#text;
     return integer.test(this.#text) ? BigInt(this.#text) : Number(this.#text);
-  }
-
-  equals(other: unknown): boolean {
-    return this.#compare(other) === 0;
-  }
-
-  gt(other: unknown): boolean {
-    return this.#compare(other) > 0;
-  }
-
-  geq(other: unknown): boolean {
-    return this.#compare(other) >= 0;
-  }
-
-  lt(other: unknown): boolean {
-    return this.#compare(other) < 0;
-  }
-
-  leq(other: unknown): boolean {
-    return this.#compare(other) <= 0;
-  }
-
-  #compare(other: unknown): number {
-    const value: unknown = toValue(other);
-    if (value === this.#text) return 0;
-    // Use exact BigInt arithmetic if both operands are integer strings. Otherwise compare as doubles, since Liquid has
-    // already rounded the template's numeric literals to doubles.
-    if (typeof value === 'string' && integer.test(value) && integer.test(this.#text))
-      return Number(BigInt(this.#text) - BigInt(value));
-    return Number(this.#text) - Number(value);
   }
 }

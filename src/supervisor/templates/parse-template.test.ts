@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Risk } from '../../shared/safety-checks.ts';
+import type { ValueType } from '../../shared/keys/value-type.ts';
 import type { Entry } from '../keys/key-entries.ts';
 import { parseTemplate } from './parse-template.ts';
 import { Budget } from './step-budget.ts';
@@ -13,7 +13,7 @@ const entries = Object.entries({
   'web/b': '2',
 }).map(([name, value]) => ({ key: `c/${name}`, name, value: Buffer.from(value, 'latin1') }));
 
-const fill = (text: string) => parseTemplate(text, 'in', () => undefined)(entries);
+const fill = async (text: string) => `${await parseTemplate(text, 'in')(entries)}`;
 
 it.each([
   ['{{ key["db/host"] }} {{ key.__proto__ }}', '<a & "b">{{ env.PATH }} p'],
@@ -37,12 +37,15 @@ it.each([
 
 it.each([
   ['\n{{ key["db/port"] }}', 'in:2: undefined variable: key.db/port'],
-  ['{{ key.size }}', 'undefined variable'],
+  ['{{ key["size"] }}', 'undefined variable'],
   ['{{ key.constructor }}', 'undefined variable'],
   ['{% assign url = key.none | append: "/" %}', 'undefined variable'],
   ['{{ key "db/host" }}', 'in:1: '],
   ['{{ key.binary }}', '"c/binary" has a value that is not UTF-8'],
-  ['{{ key["db/host"] | parse_json }}', /^in:1: value is not valid JSON$/],
+  [
+    '{{ key["db/host"] | parse_json }}',
+    /^in:1: value is not valid JSON \(reading the key "c\/db\/host"\)$/,
+  ],
   ['{{ key.db | nothing }}', 'undefined filter'],
   ['{% include "package.json" %}', 'in:1: unknown tag at column 1'],
   ['{% for n in (1..9999999999) %}{% endfor %}', 'limit exceeded'],
@@ -50,18 +53,19 @@ it.each([
   await expect(async () => fill(text)).rejects.toThrow(message);
 });
 
-type Values = Readonly<Record<string, string>>;
+type Values = Readonly<Record<string, string | readonly [string, ValueType]>>;
 
 function entriesOf(values: Values): Entry[] {
   return Object.entries(values)
-    .map(([name, value]) => ({ key: `c/${name}`, name, value: Buffer.from(value, 'latin1') }))
+    .map(([name, given]) => {
+      const [text, valueType] = typeof given === 'string' ? [given] : given;
+      return { key: `c/${name}`, name, value: Buffer.from(text, 'latin1'), valueType };
+    })
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-async function render(text: string, values: Values, budget?: Budget) {
-  const warnings: string[] = [];
-  const warn = ({ message, hint }: Risk): void => void warnings.push(`${message} (${hint})`);
-  return { output: await parseTemplate(text, 'in', warn, budget)(entriesOf(values)), warnings };
+async function render(text: string, values: Values, budget?: Budget): Promise<string> {
+  return `${await parseTemplate(text, 'in', budget)(entriesOf(values))}`;
 }
 
 const ifElse = (condition: string): string => `{% if ${condition} %}y{% else %}n{% endif %}`;
@@ -147,13 +151,13 @@ describe('data', async () => {
     [`${ifElse('data')}{% assign data = key.json | parse_json %}{{ data.tls }}`, 'nfalse'],
     ['{% for data in (1..2) %}{{ data }}{% endfor %}{{ data.nine }}', '129'],
   ])('renders %j', async (text, output) => {
-    expect(await render(text, settings)).toEqual({ output, warnings: [] });
+    expect(await render(text, settings)).toBe(output);
   });
 
   it.each([
     ['{{ data.db.none }}', 'in:1: undefined variable: data.db.none'],
     ['{% for one in data.none %}{% endfor %}', 'undefined variable'],
-    ['{{ data.db.size }}', 'undefined variable'],
+    ['{{ data.db["size"] }}', 'undefined variable'],
     ['{{ data.db.constructor }}', 'undefined variable'],
     ['{{ data.db }}', 'can only print'],
     ['{{ data.servers | join }}', 'a map cannot be used as text'],
@@ -167,83 +171,202 @@ describe('data', async () => {
   });
 });
 
-describe('warnings', async () => {
+describe('conditions', async () => {
+  const values: Values = {
+    ...settings,
+    line: 'false\n',
+    nine2: '1.9',
+    'big/0': '9007199254740993',
+    'big/1': '9007199254740992',
+    'big/2': '10',
+    'versions/0': '1.10',
+    'versions/1': '1.9',
+  };
+
   it.each([
-    [
-      ifElse('key["db/tls"]'),
-      'y',
-      'in:1: the string "false" is truthy in a condition (use data.db.tls;',
-    ],
-    ['{% if key.none %}\n{% elsif key.debug %}y{% endif %}', 'y', 'in:2: '],
-    ['{% liquid\nunless key.debug\necho "y"\nendunless %}', '', 'in:2: '],
-    [ifElse('folder["servers/0"].key.on'), 'y', 'use folder["servers/0"].data.on;'],
-    [ifElse('key.off'), 'y', 'use key.off != "Off";'],
-    [ifElse('data.zero'), 'y', 'use data.zero != 0;'],
-    [ifElse('key.tls and key.debug'), 'y', 'use data.debug;'],
-    [ifElse('key.none or key.debug'), 'y', 'use data.debug;'],
-    [ifElse('not key.debug'), 'n', 'use data.debug;'],
-    [ifElse('key.debug != false'), 'y', 'a string never equals a boolean'],
-    [ifElse('5432 == key["db/port"]'), 'n', '(use data.db.port)'],
-    [ifElse('data.debug == "false"'), 'n', 'omit the quotes'],
-    [ifElse('data.text.version == 1.1'), 'n', 'a string never equals a number'],
-    [ifElse('data.prices contains 9.5'), 'n', 'a string never equals a number'],
-    [ifElse('key.nine > key.ten'), 'y', '(use data.nine)'],
-    [ifElse('data.prices[0] > data.prices[1]'), 'n', 'data.prices[0] | plus: 0'],
-    ['{% case key.nine %}{% when 8, 9 %}y{% endcase %}', '', '(use data.nine)'],
-    ['{{ folder.servers.folders | where: "key.on" | size }}', '2', 'is truthy'],
-    [
-      '{{ folder.servers.folders | where_exp: "s", "s.key.on == true" | size }}',
-      '0',
-      'never equals',
-    ],
-    ['{{ folder.db.keys | has: "value", 5432 }}', 'false', 'never equals'],
-    ['{{ data.prices | sort | join }}', '10.50 9.50', 'compared as strings'],
-    ['{% assign j = key.json | parse_json %}{{ j.tls | default: true }}', 'true', 'allow_false'],
-    [ifElse('data.db.size > 0'), 'n', '{% assign n = data.NAME | size %}'],
-    [ifElse('data.both.size > 0'), 'n', '"size" does not work'],
-    [ifElse('data["db"].size == 0'), 'n', 'write ["size"]'],
-    ['{% assign m = data.db %}{{ m.size | default: 0 }}', '0', '"size" does not work'],
-    [ifElse('key.size > 0'), 'n', '.keys.size'],
-    ['{{ folder.db.key | size }}', '0', '.keys.size'],
-    [ifElse('folder["none"].size > 0'), 'y', '.keys.size'],
-    ['{{ folder.none | size }}', '5', '.keys.size'],
-    [ifElse('data.db.first[0] == "host"'), 'n', 'limit: 1'],
-    ['{{ data.db | first }}', '', 'limit: 1'],
-  ])('warns about %j, and keeps its output', async (text, output, warning) => {
-    const result = await render(text, settings);
-    expect(result).toEqual({ output, warnings: [expect.stringContaining(warning)] });
-    expect(result.warnings[0]).not.toMatch(/5432|\.50|1\.10/);
+    [ifElse('key.debug != false'), 'n'],
+    [ifElse('5432 == key["db/port"]'), 'y'],
+    [ifElse('data.debug == "false" and data.tls == "true" and data.nine == "9"'), 'y'],
+    [ifElse('key.nine > key.ten') + ifElse('key.nine <= key.ten'), 'ny'],
+    [ifElse('data.prices[0] > data.prices[1]'), 'y'],
+    [ifElse('data.big[0] > data.big[1]') + ifElse('data.big[0] == data.big[1]'), 'yn'],
+    [ifElse('"1.10.0" > "1.9.2" and "b" > "a" and "0.25" < 0.3'), 'y'],
+    [`{% assign v = data.text.version | plus: 0 %}${ifElse('v < key.nine2')}`, 'y'],
+    [`{% assign v = key["text/version"] | append: ".0" %}${ifElse('v > "1.9.0"')}`, 'y'],
+    ['{% case key.nine %}{% when 8, 9 %}y{% endcase %}', 'y'],
+    ['{% case key.none %}{% when nil %}y{% endcase %}', 'y'],
+    ['{% case key.tls %}{% when true, key["files/binary"] %}y{% endcase %}', 'y'],
+    ['{{ folder.servers.folders | where_exp: "s", "s.key.on == true" | size }}', '1'],
+    ['{{ data.servers | where_exp: "s", "s.on" | map: "weight" | join }}', '9'],
+    ['{{ data.servers | reject: "on", false | map: "weight" | join }}', '9'],
+    ['{{ data.servers | sort: "on" | map: "on" | join }}', 'false true'],
+    ['{{ folder.db.keys | has: "value", 5432 }}', 'true'],
+    [ifElse('data.big contains "10"'), 'y'],
+    ['{{ data.prices | sort | join }}', '9.50 10.50'],
+    ['{{ data.big | sort | join }}', '10 9007199254740992 9007199254740993'],
+    ['{{ "9,10,a" | split: "," | sort | join }}', '10 9 a'],
+    ['{{ folder.servers.folders | sort: "key.weight" | map: "name" | join }}', '1 0'],
+    ['{% assign j = key.json | parse_json %}{{ j.tls | default: true }} {{ j.size }}', 'false 1'],
+    [ifElse('key["db/host"]') + ifElse('key.debug != nil'), 'yy'],
+    [ifElse('key.debug and key.debug != "false"') + ifElse('key.off and key.off != "x"'), 'ny'],
+    [ifElse('key.tls or key.debug') + ifElse('key.debug and key.none'), 'yn'],
+    [`{% assign v = key.line | strip %}${ifElse('v == false')}`, 'y'],
+    ['{{ folder.db.key | size }} {{ data.db | first | join: "=" }}', '3 host=db1'],
+    [ifElse('key contains "debug"'), 'y'],
+    [ifElse('data.db["size"] or data.db["first"] or key["a.size"] or data.none.size'), 'n'],
+    [ifElse('data.odd.size and data.odd.first and data.servers.first.weight'), 'y'],
+  ])('answers %j', async (text, output) => {
+    expect(await render(text, values)).toBe(output);
   });
 
   it.each([
-    ifElse('key["db/host"]'),
-    ifElse('key.tls'),
-    ifElse('key.debug == "false"'),
-    ifElse('key.debug != nil'),
-    ifElse('key.debug and key.debug == "false"'),
-    ifElse('key.tls or key.debug'),
-    ifElse('key.ten > 9'),
-    ifElse('key.nine > key.zero'),
-    '{% case key.tls %}{% when true, "true", key["files/binary"] %}{% endcase %}',
-    '{{ keys | has: "value", "false" }}',
-    ifElse('data.db["size"] or data.db["first"] or key["a.size"] or data.none.size'),
-    ifElse('data.odd.size and data.odd.first and data.servers.first.weight'),
-    '{% assign j = key.json | parse_json %}{{ j.size }}{{ j | size }}{{ folder.none.key | size }}',
-    '{{ folder.text.keys | sort: "value" | size }}',
-  ])('does not warn about %j', async (text) => {
-    expect((await render(text, settings)).warnings).toEqual([]);
+    [ifElse('key["db/tls"]'), /^in:1: a value that looks false.*"c\/db\/tls"/],
+    ['{% if key.none %}\n{% elsif key.debug %}y{% endif %}', 'in:2: a value that looks false'],
+    ['{% liquid\nunless key.debug\necho "y"\nendunless %}', 'in:2: a value that looks false'],
+    [ifElse('data.off'), '"c/off"'],
+    [ifElse('data.line'), '"c/line"'],
+    [ifElse('data.zero'), '"c/zero"'],
+    [ifElse('key.debug and key.tls'), '"c/debug"'],
+    [ifElse('key.none or key.debug'), '"c/debug"'],
+    [ifElse('not key.debug'), '"c/debug"'],
+    ['{{ folder.servers.folders | where: "key.on" | size }}', '"c/servers/0/on"'],
+    ['{{ folder.servers.folders | has_exp: "s", "s.key.on" }}', '"c/servers/0/on"'],
+    [ifElse('key.line != "false"'), /spelling.*"c\/line"/],
+    [ifElse('data.off != false'), 'spelling'],
+    [ifElse('data.text.version == 1.1'), 'spelling'],
+    [ifElse('data.prices contains 9.5'), 'spelling'],
+    [ifElse('data.big[1] == 9007199254740993'), 'spelling'],
+    [ifElse('data.text.version > 1.9'), /as versions.*"c\/text\/version"/],
+    [ifElse('key.nine2 < "1.11"'), 'as versions'],
+    ['{{ data.versions | sort | join }}', 'as versions'],
+    [ifElse('data.db.size > 0'), '"size" is ambiguous'],
+    [ifElse('data.both.size > 0'), '"size" is ambiguous'],
+    ['{% assign m = data.db %}{{ m.size | default: 0 }}', '"size" is ambiguous'],
+    [ifElse('key.size > 0'), '"size" is ambiguous'],
+    [ifElse('folder["none"].size > 0'), '"size" is ambiguous'],
+    ['{{ folder.none | size }}', '"size" is ambiguous'],
+    [ifElse('data.db.first[0] == "host"'), '"first" is ambiguous'],
+  ])('refuses %j', async (text, message) => {
+    await expect(render(text, values)).rejects.toThrow(message);
+  });
+});
+
+describe('types', async () => {
+  const values: Values = {
+    pin: ['482913', 'string'],
+    secure: ['false', 'string'],
+    debug: ['False', 'literal'],
+    tls: ['TRUE', 'literal'],
+    blank: ['', 'literal'],
+    ratio: ['0.3', 'literal'],
+    version: ['1.10', 'literal'],
+    'list/': ['', 'list'],
+    'map/': ['', 'map'],
+    'gaps/': ['', 'list'],
+    'gaps/1': ['False', 'literal'],
+    'codes/': ['', 'map'],
+    'codes/0': 'ok',
+    'stale/': ['', 'list'],
+    stale: 'x',
+    'filled/': ['', 'list'],
+    'filled/size': 'L',
+    'filled/toJSON': 'j',
+    'filled/__proto__/a/': ['', 'list'],
+  };
+
+  it('gives the document to json', async () => {
+    expect(JSON.parse(await render('{{ data | json }}', values))).toEqual({
+      pin: '482913',
+      secure: 'false',
+      debug: false,
+      tls: true,
+      blank: null,
+      ratio: 0.3,
+      version: '1.10',
+      list: [],
+      map: {},
+      gaps: [null, false],
+      codes: { 0: 'ok' },
+      stale: 'x',
+      filled: { size: 'L', toJSON: 'j', ['__proto__']: { a: [] } },
+    });
+    expect(await render('{{ data | json }}', { '': ['', 'map'], 0: 'a' })).toBe('{"0":"a"}');
   });
 
-  it('warns once per place, when a value first triggers it', async () => {
-    const warn = vi.fn();
-    const text = `{% for n in (1..3) %}${ifElse('key.a')}\n${ifElse('key.a')}{% endfor %}`;
-    const template = parseTemplate(text, 'in', warn);
-    const counts: number[] = [];
-    for (const a of ['true', 'false', 'no']) {
-      await template(entriesOf({ a }));
-      counts.push(warn.mock.calls.length);
+  it.each([
+    ['{{ data.debug }} {{ data.tls }} [{{ data.blank }}] {{ data.version }}', 'False TRUE [] 1.10'],
+    ['{% echo data.debug %} {% cycle data.tls %} {{ data.debug | raw }}', 'False TRUE False'],
+    ['{{ data.debug | append: data.tls }} {{ data.gaps | join: "," }}', 'FalseTRUE ,False'],
+    ['{{ data.debug | default: 1 }} {{ data.secure | default: 1 | json }}', 'False "false"'],
+    ['{{ data.blank | default: 1 }}{{ data.list | default: 2 }}{{ data.map | default: 3 }}', '123'],
+    [ifElse('data.debug or data.secure or data.blank or data.list or data.map'), 'n'],
+    [ifElse('data.list') + ifElse('data.map != nil') + ifElse('data.map.size > 0'), 'nnn'],
+    [ifElse('data.tls and data.tls == true and data.debug == false'), 'y'],
+    [ifElse('data.pin == 482913 and data.secure == false and data.debug == "False"'), 'y'],
+    [ifElse('data.blank == nil and data.blank == "" and data.blank == empty'), 'y'],
+    [ifElse('data.list == empty and data.map == empty and data.gaps contains false'), 'y'],
+    ['{% for x in data.list %}x{% endfor %}{% for x in data.map %}x{% endfor %}', ''],
+    ['{{ folders | map: "name" | join }}', 'codes filled gaps'],
+    ['{{ folder.gaps.keys | json }}', '[{"name":"1","value":"False"}]'],
+    ['{{ folder.codes.key | json }} {{ folder.list.data | json }}', '{"0":"ok"} []'],
+  ])('renders %j', async (text, output) => {
+    expect(await render(text, values)).toBe(output);
+  });
+});
+
+describe('bytes', async () => {
+  const binary = Buffer.from('feedfeed0000000280c328', 'hex');
+  const values = {
+    a: binary.toString('base64'),
+    text: 'w6k=',
+    bad: 'a!',
+    emoji: '\xf0\x9f\x92\xa9',
+  };
+
+  it('writes binary data exactly, next to text', async () => {
+    const text =
+      '{{ key.emoji }}{{ key.a | base64_decode }}{{ key.text | base64_decode | upcase }}';
+    expect(await parseTemplate(text, 'in')(entriesOf(values))).toEqual(
+      Buffer.concat([Buffer.from('💩'), binary, Buffer.from('É')]),
+    );
+  });
+
+  it('cuts text between characters', async () => {
+    const text = '{{ key.emoji | slice: 0 }}{{ key.emoji | append: "ab" | truncate: 1, "" }}';
+    expect(await render(text, values)).toBe('💩💩');
+  });
+
+  it.each([
+    ['{{ key.a | base64_decode | strip }}', /binary data.*"c\/a"/],
+    ['{{ key.a | base64_decode | json }}', 'binary data'],
+    ['{% capture x %}{{ key.a | base64_decode }}{% endcapture %}{{ x | sha256 }}', 'binary data'],
+    ['{{ key.bad | base64_decode }}', '"c/bad"'],
+    ['{{ "%FF" | url_decode }}', 'cannot process'],
+    ['{{ key.emoji[1] }}', 'half of a character'],
+    [String.raw`{{ '"\\udc80"' | parse_json }}`, 'half of a character'],
+  ])('refuses %j', async (text, message) => {
+    await expect(render(text, values)).rejects.toThrow(message);
+  });
+});
+
+describe('an error in a value', async () => {
+  const parse = (value: string) => `{% assign j = ${value} | parse_json %}{{ j.at.host }}`;
+  const loops = [
+    `{% for one in folder.web.keys %}${parse('one.value')}{% endfor %}`,
+    `{% for pair in data.web %}${parse('pair[1] | strip | append: " "')}{% endfor %}`,
+    `{% assign all = folder.web.keys | map: "value" %}{% for one in all %}{{ key.z }}${parse('one')}{% endfor %}`,
+    `{% assign all = folder.web.keys | reject: "name", key.z %}{% for one in all %}${parse('one.value')}{% endfor %}`,
+  ];
+
+  it.each(loops)('names its key in %j', async (text) => {
+    for (const bad of ['{"at":', '', '{}', '{"at":{}}', '{"at":{"host":[]}}']) {
+      const values = { 'web/a': '{"at":{"host":1}}', 'web/b': bad, 'web/c': '{"at":{"host":3}}' };
+      await expect(render(text, { ...values, z: 'z' })).rejects.toThrow('the key "c/web/b"');
     }
-    expect(counts).toEqual([0, 2, 2]);
+  });
+
+  it('names no key for a mistake in the template', async () => {
+    await expect(render('{{ key.a }}{{ key.b }}', { a: '1' })).rejects.toThrow(/key\.b$/);
   });
 });
 
@@ -258,7 +381,7 @@ describe('parse_json', async () => {
     const a = `{"n":${n},"list":[${n},"\\"${n}"]}`;
     const text =
       '{% assign j = key.a | parse_json %}{{ j.n }} {{ j.n | append: "" }} {{ j.list | first }} {{ j | json }}';
-    expect((await render(text, { a })).output).toBe(`${n} ${n} ${n} ${a}`);
+    expect(await render(text, { a })).toBe(`${n} ${n} ${n} ${a}`);
   });
 
   it.each([
@@ -269,10 +392,7 @@ describe('parse_json', async () => {
     ['{{ j[2] | divided_by: 1000000000000000000 }}', '10'],
   ])('treats exact numbers as numbers in %j', async (text, output) => {
     const a = '[9007199254740993,9007199254740992,10000000000000000001,9007199254740993,1.50]';
-    expect(await render(`{% assign j = key.a | parse_json %}${text}`, { a })).toEqual({
-      output,
-      warnings: [],
-    });
+    expect(await render(`{% assign j = key.a | parse_json %}${text}`, { a })).toBe(output);
   });
 });
 
@@ -284,7 +404,7 @@ describe('order', async () => {
         `{{ ${list} | map: "name" | join }}`,
         Object.fromEntries(names.map((name) => [name, 'x'])),
       )
-    ).output.split(' ');
+    ).split(' ');
 
   it.each(['#', 'rules/#', 'rules/#/x', 'a/0/b/#', 'hosts[#]', 'hosts[#].name'])(
     'is numeric for %s',
@@ -339,7 +459,7 @@ describe('work', async () => {
     const loop = (body: string) => {
       const text = `{% for one in folder.svc.folders %}${body} {% endfor %}`;
       // The share of the default budget that these keys would have among 100,000.
-      return parseTemplate(text, 'in', vi.fn(), new Budget(1_600_000))(counted);
+      return parseTemplate(text, 'in', new Budget(1_600_000))(counted).then(String);
     };
     expect(await loop('{{ folder.svc.folder[one.name].key.host }}')).toBe(
       await loop('{{ data.svc[one.name].host }}'),
@@ -387,12 +507,7 @@ describe('work', async () => {
       return now;
     });
     onTestFinished(() => clock.mockRestore());
-    const template = parseTemplate(
-      '{% for n in (1..80) %}{% endfor %}x',
-      'in',
-      vi.fn(),
-      new Budget(100),
-    );
-    expect([await template([]), await template([])]).toEqual(['x', 'x']);
+    const template = parseTemplate('{% for n in (1..80) %}{% endfor %}x', 'in', new Budget(100));
+    expect(`${await template([])}${await template([])}`).toBe('xx');
   });
 });

@@ -6,16 +6,20 @@ import {
   RenderError,
   type Token,
   UndefinedVariableError,
+  Value,
 } from 'liquidjs';
 import { childEnvironment } from '../../shared/child-environment.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import type { Entry } from '../keys/key-entries.ts';
-import { adaptEngineToData, WrappedValue } from './data-variable.ts';
+import { adaptConditions } from './conditions.ts';
 import { createView } from './folder-variables.ts';
-import { keepExactNumbersInCase, registerJsonFilters } from './json-filters.ts';
+import { registerJsonFilters } from './json-filters.ts';
+import { adaptEngineToMaps, rejectAmbiguousProperties } from './map-filters.ts';
 import { runInSlices } from './run-in-slices.ts';
 import { Budget, MeteredContext, meterEngine } from './step-budget.ts';
-import { type Warn, Warnings } from './warnings.ts';
+import { encodeOutput, printValue, protectBytes } from './text-and-bytes.ts';
+import { ValueReader } from './value-reader.ts';
 import { walk } from './wrap-liquid.ts';
 
 /**
@@ -24,44 +28,46 @@ import { walk } from './wrap-liquid.ts';
  */
 const limits = { memoryLimit: 50_000_000 } as const;
 
-export type Template = (entries: readonly Entry[]) => Promise<string>;
+export type Template = (entries: readonly Entry[]) => Promise<Buffer>;
 
 /**
  * Parses a Liquid template. Liquid was chosen because it supports default values, can report a missing key as an error,
  * and doesn't compile templates to code. Parse and render errors are thrown as CONFIG, with the file and line.
  */
-export function parseTemplate(
-  text: string,
-  path: string,
-  warn: Warn,
-  budget: Budget = new Budget(),
-): Template {
-  const liquid = createEngine(budget);
-  const warnings = new Warnings(liquid, path, warn);
+export function parseTemplate(text: string, path: string, budget: Budget = new Budget()): Template {
+  const liquid = createEngine();
+  const reader = new ValueReader(liquid, budget);
+  const adaptTag = adaptConditions(liquid, reader);
+  meterEngine(liquid, budget);
   const parsed = parse(liquid, text, path);
   const nodes = [...walk(parsed)];
   for (const node of nodes) {
-    warnings.observe(node);
-    keepExactNumbersInCase(node);
+    for (const value of node.arguments?.() ?? []) {
+      if (!(value instanceof Value)) continue;
+      rejectAmbiguousProperties(value);
+      adaptTag(node, value);
+    }
   }
   const hasOwnData = nodes.some(assignsData);
   const env = childEnvironment({});
-  const render: Template = async (entries) => {
+  return async (entries) => {
     budget.reset();
-    const view = createView(entries, budget);
+    const view = createView(entries, reader);
     // If the template assigns its own `data` variable, hide the built-in one so that `data` is nil until the first
     // assignment.
     if (hasOwnData) Reflect.deleteProperty(view, 'data');
     const context = new MeteredContext(Object.assign(view, { env }), liquid, budget);
+    reader.attach(context);
     const steps = liquid.renderer.renderTemplates(parsed, context) as Generator;
-    return runInSlices(steps).then(String, (cause: unknown) => {
-      throw templateError(path, text, cause);
-    });
+    return runInSlices(steps)
+      .then(String)
+      .then(encodeOutput, (cause: unknown) => {
+        throw templateError(path, text, cause, reader.currentKey);
+      });
   };
-  return (entries) => warnings.during(() => render(entries));
 }
 
-function createEngine(budget: Budget): Liquid {
+function createEngine(): Liquid {
   const liquid = new Liquid({
     ...limits,
     strictVariables: true,
@@ -76,8 +82,8 @@ function createEngine(budget: Budget): Liquid {
   // Disable tags that read other files, since the file names could come from keys.
   for (const tag of ['include', 'render', 'layout']) delete liquid.tags[tag];
   registerJsonFilters(liquid);
-  adaptEngineToData(liquid);
-  meterEngine(liquid, budget);
+  adaptEngineToMaps(liquid);
+  protectBytes(liquid);
   return liquid;
 }
 
@@ -95,18 +101,6 @@ function assignsData(node: Node): boolean {
   return [...(node.localScope?.() ?? [])].some(({ content }) => content === 'data');
 }
 
-/**
- * Prints scalars unescaped and rejects objects. Liquid would print "[object Object]" for a folder, or for
- * consul-template's {{ key "a" }} syntax.
- */
-function printValue(value: unknown): string {
-  if (value instanceof WrappedValue || (typeof value !== 'object' && value !== undefined))
-    return `${value}`;
-  throw new MokvError('CONFIG', '{{ }} can only print text, a number or a boolean', {
-    hint: 'print a list or map with | json or | join; for a single key, use {{ key["NAME"] }} or {{ data.NAME }}',
-  });
-}
-
 function parse(liquid: Liquid, text: string, path: string): Node[] {
   try {
     return liquid.parse(text);
@@ -116,14 +110,17 @@ function parse(liquid: Liquid, text: string, path: string): Node[] {
 }
 
 /** Liquid's errors quote the template and the values, so they are described here, and not kept as the cause. */
-function templateError(path: string, text: string, error: unknown): MokvError {
+function templateError(path: string, text: string, error: unknown, key?: string): MokvError {
   const { token, originalError = error } = error instanceof LiquidError ? error : {};
   const own = originalError instanceof MokvError ? originalError : undefined;
   // Filters such as `where_exp` parse a string, which may be a value.
   const place = token?.input === text ? token : undefined;
   const what = own?.message ?? describeProblem(error, place);
   const line = place ? `:${place.getPosition()[0]}` : '';
-  return new MokvError('CONFIG', `${path}${line}: ${what}`, { hint: own?.hint ?? hintFor(what) });
+  // An INVALID_ARGUMENT already names its key.
+  const source = key && own?.code !== 'INVALID_ARGUMENT' ? ` (reading the key ${quoted(key)})` : '';
+  const hint = own?.hint ?? (source ? "correct the key's value, or the template" : hintFor(what));
+  return new MokvError('CONFIG', `${path}${line}: ${what}${source}`, { hint });
 }
 
 /** Liquid's messages that contain only names. A bare undefined word may be a string that has lost its quotes. */
@@ -145,12 +142,10 @@ function describeProblem(error: unknown, token: Token | undefined): string {
 }
 
 function hintFor(what: string): string {
-  if (/^undefined variable: .*\.size$/.test(what))
-    return 'a map has no .size: use data.NAME | size, or folder["NAME"].keys.size; for a key named "size", provide a default';
   if (/^undefined variable: key[.[]/.test(what))
     return 'set the key or provide a default: {{ key["db/port"] | default: 5432 }}';
   if (what.startsWith('undefined variable: data.'))
-    return 'set the key, provide a default, or guard it with {% if %}; empty lists and maps are not stored';
+    return 'set the key, provide a default, or guard it with {% if %}';
   if (what === 'undefined variable: data')
     return 'the template assigns "data", which shadows the built-in variable; use a different variable name';
   return 'templates use Liquid syntax and can access data, key["NAME"], keys, folder["NAME"], folders and env';

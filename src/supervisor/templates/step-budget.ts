@@ -81,7 +81,7 @@ export function meterEngine(liquid: Liquid, budget: Budget): void {
   wrapOperators(liquid, ['contains'], (run, [within, wanted]) => {
     const isFound = run();
     // Charge only for the input up to the first match, where `contains` stops searching.
-    if (Array.isArray(within)) budget.spend(isFound ? within.indexOf(wanted) + 1 : within.length);
+    if (Array.isArray(within)) budget.spend(within.indexOf(wanted) + 1 || within.length);
     else if (typeof within === 'string') {
       const searched = isFound ? within.indexOf(`${wanted}`) : within.length;
       budget.spend(searched / limits.searchedCharsPerStep);

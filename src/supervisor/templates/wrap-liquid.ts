@@ -1,7 +1,10 @@
 import {
   type Context,
+  Drop,
+  evalToken,
   type Liquid,
   type Template as Node,
+  type Token,
   toValueSync,
   type Value,
 } from 'liquidjs';
@@ -17,6 +20,22 @@ type Wrapper = (
   operands: readonly unknown[],
   context: Context,
 ) => unknown;
+
+/**
+ * Base class for values that need special handling in filters. Liquid unwraps a `Drop` with `valueOf`, so an instance
+ * behaves like the plain value, but filters can still detect its class.
+ */
+export abstract class WrappedValue extends Drop {
+  abstract override valueOf(): unknown;
+
+  override toString(): string {
+    return `${this.valueOf()}`;
+  }
+
+  toJSON(): unknown {
+    return this.valueOf();
+  }
+}
 
 /** Wraps the named filters. The wrapper's operands are the filter's input followed by its arguments. */
 export function wrapFilters(liquid: Liquid, names: readonly string[], wrapper: Wrapper): void {
@@ -51,9 +70,14 @@ export function wrapValue(
   value: Value,
   wrapper: (run: () => unknown, context: Context) => unknown,
 ): void {
-  const evaluate = value.value.bind(value);
+  const original = value.value.bind(value);
   value.value = (context, lenient) =>
-    wrapper(() => toValueSync(evaluate(context, lenient)), context);
+    wrapper(() => toValueSync(original(context, lenient)), context);
+}
+
+/** Evaluates a variable or literal. A missing variable is null. */
+export function evaluate(token: Token | undefined, context: Context): unknown {
+  return toValueSync(evalToken(token, context, true));
 }
 
 /** Recursively yields every node of a parsed Liquid template: tags, `{{ }}` expressions and literal text. */

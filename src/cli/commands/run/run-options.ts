@@ -6,6 +6,7 @@ import { checkKey, checkText } from '../../../shared/keys/check-key.ts';
 import { kebabCase } from '../../../shared/text/kebab-case.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import type { TemplatePaths } from '../../../supervisor/delivery/read-templates.ts';
+import type { ListMode } from '../../../supervisor/keys/merge-layers.ts';
 import type { Hook } from '../../../supervisor/process/run-hook.ts';
 import { rolloutKeys } from '../../../supervisor/rollout/rollout-status.ts';
 import {
@@ -27,6 +28,8 @@ export const runFlags = Object.entries({
       'key prefix to read; repeatable, and later prefixes take precedence',
       repeatable,
     ),
+    flag('--replace-lists', 'let a later prefix replace a list even if its items lose fields'),
+    flag('--merge-lists', 'merge the lists of all prefixes by index').conflicts('replaceLists'),
     flag('--allow-empty', 'accept an empty prefix, and drop its last values if it becomes empty'),
     flag('--allow-partial', 'accept a prefix of which you can read only some keys'),
     flag(
@@ -131,9 +134,11 @@ export function toSupervisorOptions(options: Run<RunOptions>['options']) {
   const { keepNames, allowVar: allowed, skipVar: skipped } = options;
   const { register: key, value = hostname(), checkFailures = 1, rolling: name } = options;
   const { drain: drainMs = 5000, minUptime: minUptimeMs = 5000 } = options;
+  const lists: ListMode = options.mergeLists ? 'merge' : options.replaceLists ? 'replace' : 'auto';
   const startTimeoutMs = options.startTimeout ?? 60_000;
   return {
     prefixes: prefix,
+    lists,
     allowEmpty,
     allowPartial: options.allowPartial,
     once,
@@ -238,6 +243,7 @@ function checkFlagDependencies(options: RunOptions, hasProgram: boolean): void {
   const { prefix, dir, template, register, once, rolling, check, reload } = options;
   const needs: readonly [(keyof RunOptions)[], what: string, isThere: unknown][] = [
     [['dir', 'template', 'env', 'cache', 'validate', 'once', 'rolling'], '--prefix', prefix],
+    [['replaceLists', 'mergeLists'], '--prefix', prefix],
     [['value', 'checkFailures', 'drain'], '--register', register],
     [
       ['check'],

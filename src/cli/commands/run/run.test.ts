@@ -233,13 +233,27 @@ describe('files', () => {
     },
   );
 
-  it('keep their mode and their link, and come from templates in any encoding', async () => {
-    save('in', Buffer.from('\uFEFF{% if key.a -%}\r\n{{ key.a }}\r\n{% endif %}', 'utf16le'));
+  it("keep their mode and their link, and the template's bytes", async () => {
+    save('in', '\uFEFF{% if key.a -%}\r\n{{ key.a }}\r\n{% endif %}\r');
     save('real', '');
     chmodSync(at('real'), 0o664);
     symlinkSync('real', at('out'));
     const { stdout } = await run('--prefix c/ --once --template ~/in:~/out --template ~/in');
-    expect([stdout, read('real'), modeOf('real')]).toEqual(['1\r\n', '1\r\n', 0o664]);
+    const output = '\uFEFF1\r\n\r';
+    expect([stdout, read('real'), modeOf('real')]).toEqual([output, output, 0o664]);
+  });
+
+  it.each([
+    ['Latin-1', Buffer.from('a\n# für\n', 'latin1'), 2],
+    ['UTF-16', Buffer.from('\uFEFFa', 'utf16le'), 1],
+    ['UTF-16 without a BOM', Buffer.from('{{ key.a }}', 'utf16le'), 1],
+  ])('are not written from a template in %s', async (_, bytes, line) => {
+    save('in', bytes);
+    await expectRefusal(
+      '--prefix c/ --once --template ~/in:~/out',
+      2,
+      `in:${line}: the line is not UTF-8`,
+    );
   });
 
   it('follow links to OUT and the cache after they are retargeted', async () => {

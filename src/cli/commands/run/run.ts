@@ -57,10 +57,10 @@ async function runWithKeys(run: Run<RunOptions>, words: string[]): Promise<void>
   const onStarted = (): void => {
     isStarted = true;
   };
-  const templates = await readTemplates(parseTemplateFlag(flags), flags.cache, warn);
+  const templates = await readTemplates(parseTemplateFlag(flags), flags.cache);
   const cache = flags.cache ? await openCache(run, flags.cache) : undefined;
   const options = { ...toSupervisorOptions(flags), words, templates, cache };
-  const print = (text: string): Promise<void> => write(stdout, text);
+  const print = (output: Buffer): Promise<void> => write(stdout, output);
   const reporter = {
     note,
     warn,
@@ -82,5 +82,6 @@ async function openCache(
 ): Promise<CacheFile> {
   const { clusterId, endpoints } = await resolveConnection(environment, options);
   const cluster = clusterId ?? endpoints.value.toSorted();
-  return CacheFile.open(path, { cluster, prefixes: options.prefix });
+  const { prefixes, lists } = toSupervisorOptions(options);
+  return CacheFile.open(path, { cluster, prefixes, lists });
 }
