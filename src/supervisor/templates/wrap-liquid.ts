@@ -4,10 +4,12 @@ import {
   evalToken,
   type Liquid,
   type Template as Node,
+  RenderError,
   type Token,
   toValueSync,
   type Value,
 } from 'liquidjs';
+import { MokvError } from '../../shared/errors.ts';
 
 // LiquidJS has no render hooks, so these functions wrap its filters, operators and values. Wrapped expressions are
 // evaluated synchronously.
@@ -71,8 +73,15 @@ export function wrapValue(
   wrapper: (run: () => unknown, context: Context) => unknown,
 ): void {
   const original = value.value.bind(value);
-  value.value = (context, lenient) =>
-    wrapper(() => toValueSync(original(context, lenient)), context);
+  value.value = (context, lenient) => {
+    try {
+      return wrapper(() => toValueSync(original(context, lenient)), context);
+    } catch (error) {
+      // Liquid would give the line of `if` for an error in `elsif`.
+      const token = value.initial.postfix[0];
+      throw error instanceof MokvError && token ? new RenderError(error, { token } as Node) : error;
+    }
+  };
 }
 
 /** Evaluates a variable or literal. A missing variable is null. */

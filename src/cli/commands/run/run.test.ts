@@ -240,7 +240,11 @@ describe('files', () => {
     symlinkSync('real', at('out'));
     const { stdout } = await run('--prefix c/ --once --template ~/in:~/out --template ~/in');
     const output = '\uFEFF1\r\n\r';
-    expect([stdout, read('real'), modeOf('real')]).toEqual([output, output, 0o664]);
+    expect([`${Buffer.from(stdout, 'latin1')}`, read('real'), modeOf('real')]).toEqual([
+      output,
+      output,
+      0o664,
+    ]);
   });
 
   it.each([

@@ -33,6 +33,7 @@ export const command = defineCommand({
   notes: `The key db/host under the prefix maps to the variable DB_HOST, the file db/host, and
 {{ data.db.host }} in templates (key["db/host"] for the raw text). To loop over keys:
 {% for one in folder["web"].keys %}{{ one.name }} {{ one.value }}{% endfor %}.
+A list in a later --prefix replaces the whole list of an earlier one.
 A change restarts the program. When the program exits, mokv exits with its code.
 With --rolling, instances restart one at a time. A change that fails on one instance
 is rolled back and not applied to the rest; the key NAME/status records the reason.
