@@ -62,12 +62,8 @@ async function rollBackThree({ version, program }: Release): Promise<void> {
   // One member is enough, whether it leads or follows.
   await restart(n3, currentProgram, hold);
   for (const node of [n2, n1]) await restart(node, currentProgram);
-  const client = cluster.client();
   for (const leader of [n2, n3]) {
     await cluster.makeLeader(leader);
-    expect(await client.recordsValueTypes()).toBe(false);
-    await client.set('typed', '1', { valueType: 'string', note: 'held' });
-    expect(await client.get('typed')).not.toHaveProperty('valueType');
     await untilChanges();
     await cluster.compact(leader);
     expect(await statusOf(leader)).toMatchObject({
@@ -93,8 +89,6 @@ async function rollBackThree({ version, program }: Release): Promise<void> {
   await cluster.makeLeader(n3);
   await untilChanges();
   expect((await statusOf(n3)).cluster).toEqual(before);
-  // The release would show a stored type as part of the note.
-  expect((await client.get('typed')).author?.note).toBe('held');
   expect((await load.finish()).wrong).toEqual([]);
 }
 
@@ -113,6 +107,12 @@ async function rollBackOne({ version, program }: Release): Promise<void> {
   await succeed(node, 'set compacted 2');
   await succeed(node, 'raft compact n1');
   await succeed(node, 'set logged 3');
+  const writeTyped = async (): Promise<unknown> => {
+    const stdin = '{"key":"pin","value":"1","value_type":"string"}\n';
+    expect(await node.run(['import', '-'], { stdin })).toMatchObject({ code: 0 });
+    return JSON.parse(await succeed(node, 'get pin -j')).value_type;
+  };
+  expect(await writeTyped()).toBeUndefined();
   await succeed(node, `snapshot save ${backup}`);
   expect((await statusOf(node)).hold).toMatchObject({ members: ['n1'], release: version });
   const data = await succeed(node, 'export -o json');
@@ -136,6 +136,7 @@ async function rollBackOne({ version, program }: Release): Promise<void> {
   await expect
     .poll(() => statusOf(node))
     .toMatchObject({ cluster: { version: clusterVersions.current }, hold: null });
+  expect(await writeTyped()).toBe('string');
 }
 
 async function rollBackManaged({ version, program }: Release): Promise<void> {

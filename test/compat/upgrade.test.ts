@@ -84,11 +84,11 @@ function manualUpgrades(): void {
       }
       await untilOneCluster();
       expect(await client.recordsValueTypes()).toBe(true);
-      await client.set('typed', '1', { valueType: 'string' });
       expect(await cluster.states()).toSatisfy(statesMatch);
       await cluster.restartAll();
       await expectHealthyLoad();
       await expectUserState();
+      await client.set('typed', '1', { valueType: 'string' });
       await expectEqualHashes();
       expect(await keptItems()).toEqual(kept);
       expect(await sendOnce()).toEqual(once);

@@ -24,6 +24,11 @@ export class Keyspace {
   readonly leases: Leases;
   /** Author metadata for subsequent writes. */
   stamp: Stamp | undefined;
+  /**
+   * False before cluster version 15, when even a touch drops the type. A key can have one then if an older release
+   * restored a newer backup.
+   */
+  recordsValueTypes = false;
   readonly #items: Items;
   #revision: number;
   #timeMs: number;
@@ -301,9 +306,10 @@ export class Keyspace {
     const { key } = found.position;
     const revision = this.#revision + 1;
     if (previous?.modRevision === revision) this.#mayRepeatKeys = true;
+    const { stamp, recordsValueTypes } = this;
     let item: Item = {
       value,
-      stamp: valueType && this.stamp ? addValueType(this.stamp, valueType) : this.stamp,
+      stamp: valueType && recordsValueTypes && stamp ? addValueType(stamp, valueType) : stamp,
       createRevision: previous === undefined ? revision : previous.createRevision,
       modRevision: revision,
       version: previous === undefined ? 1 : previous.version + versionStep(previous, revision),

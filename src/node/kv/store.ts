@@ -17,7 +17,7 @@ import type {
   RequestKey,
 } from './commands/command.ts';
 import { decodeCommands } from './commands/command-codec.ts';
-import { findUnsupportedFeature, withoutNewerFields } from './commands/command-versions.ts';
+import { findUnsupportedFeature } from './commands/command-versions.ts';
 import { addFootprints, type Footprint } from './footprint.ts';
 import { type History, noHistory, RecentChanges, type RevisionChange } from './history/history.ts';
 import { PastViews } from './history/past-views.ts';
@@ -29,7 +29,7 @@ import type { Since } from './retention/retained-record.ts';
 import type { Retention } from './retention/retention.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
-import { Stamper } from './stamp.ts';
+import { type AuthorFields, Stamper } from './stamp.ts';
 import { type StateLimits, withoutCeiling } from './state-limits.ts';
 import {
   type AppliedEntry,
@@ -350,6 +350,14 @@ export class Store {
     return this.clusterVersion >= clusterVersions[version];
   }
 
+  /**
+   * Returns the author metadata to record for a command. Omits the changeset ID before cluster version 10, so that
+   * replaying a stored log gives the same state.
+   */
+  #authorFields(command: AuthorFields): AuthorFields {
+    return this.#supports('wallClock') ? command : { user: command.user, note: command.note };
+  }
+
   #advanceClocks(batch: BatchTimes): void {
     const { timeMs, elapsedMs = 0 } = batch;
     this.#timeline = this.#supports('wallClock')
@@ -407,11 +415,11 @@ export class Store {
       case 'purge':
         return this.#changeRetention(command);
       default: {
-        const known = withoutNewerFields(this.clusterVersion, command);
         if (this.#supports('authors'))
-          this.#keys.stamp = this.#stamper.encodeStamp(this.wallMs, known);
+          this.#keys.stamp = this.#stamper.encodeStamp(this.wallMs, this.#authorFields(command));
+        this.#keys.recordsValueTypes = this.#supports('valueTypes');
         if (command.type === 'expire') this.#retention.ageOut(this.timeMs, command.keysMax);
-        const outcome = applyCommand(this.#keys, this.#sharedPast, known);
+        const outcome = applyCommand(this.#keys, this.#sharedPast, command);
         this.#record(this.#keys.commit());
         return outcome;
       }

@@ -9,13 +9,9 @@ export const historyMutants: readonly Mutant[] = [
   one('history: authors are recorded before all nodes support them', `${kv}/store.ts`, {
     "if (this.#supports('authors'))\n": 'if (true)\n',
   }),
-  one(
-    'history: value types are recorded before all nodes support them',
-    `${kv}/commands/command-versions.ts`,
-    {
-      'const untyped = withoutValueTypes(command);': 'const untyped = command;',
-    },
-  ),
+  one('history: value types are recorded before all nodes support them', `${kv}/store.ts`, {
+    "this.#supports('valueTypes')": 'true',
+  }),
   one('history: a snapshot loses retained versions', `${kv}/snapshot/snapshot-reader.ts`, {
     'retention: this.#retention,': 'retention: new Retention(this.#retention.rules),',
   }),

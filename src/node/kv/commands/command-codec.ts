@@ -48,7 +48,7 @@ export function fitsSingle(command: Command): boolean {
   if (command.request !== undefined) return false;
   switch (command.type) {
     case 'set':
-      return isPlainSet(command);
+      return isPlainSet(withoutValueTypes(command));
     case 'delete':
       return command.condition === undefined && command.returnPrevious !== true;
     default:
@@ -157,7 +157,7 @@ function mayChangeTrust(body: Buffer): boolean {
 }
 
 function encodeUnlessPlain(command: Command): PlainSet | Uint8Array {
-  return isPlainSet(command) && !command.note && !command.valueType
+  return isPlainSet(command) && !command.note
     ? command
     : CommandMessage.encode(toFullMessage(command)).finish();
 }

@@ -1,6 +1,5 @@
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import { type ByteString, isText } from '../../../shared/keys/byte-string.ts';
-import type { AuthorFields } from '../stamp.ts';
 import { operationsOf } from '../transaction.ts';
 import type { Command, LoggedCommand, TransactionOperation } from './command.ts';
 import { hasEmptyCondition } from './condition.ts';
@@ -50,17 +49,6 @@ export function findUnsupportedFeature(version: number, command: Part): string |
   return findUnsupportedData(command);
 }
 
-/** Drops the fields that this cluster version ignores, so that replaying a stored log gives the same state. */
-export function withoutNewerFields<Each extends Part & AuthorFields>(
-  version: number,
-  command: Each,
-): Each {
-  if (version >= clusterVersions.valueTypes) return command;
-  const untyped = withoutValueTypes(command);
-  const keepsAuthor = version >= clusterVersions.wallClock || !command.changeset;
-  return keepsAuthor ? untyped : { ...untyped, changeset: undefined };
-}
-
 function changesSharedState(part: Part): boolean {
   if (part.type !== 'setSubject' && part.type !== 'finishRestore') return false;
   const { rotation, policy, gossipKeys, backups } = part.trust ?? {};
@@ -93,6 +81,7 @@ function isTyped(part: Part): boolean {
   return part.type === 'set' && part.valueType !== undefined;
 }
 
+/** Returns the command as releases before cluster version 15 read it. */
 export function withoutValueTypes<Each extends Part>(command: Each): Each {
   if (!hasValueTypes(command)) return command;
   if (command.type !== 'txn') return { ...command, valueType: undefined };

@@ -9,6 +9,7 @@ import { emptyHash, extendHash } from '../running-hash.ts';
 import type { Command } from './command.ts';
 import { decodeCommands, encodeBatch, type LoggedBatch } from './command-codec.ts';
 import { parseCommandMessage } from './command-message.ts';
+import { withoutValueTypes } from './command-versions.ts';
 import { isPlainSet, PlainSetReader, plainSetBytes, writePlainSet } from './plain-set.ts';
 import { toCommandMessage } from './to-command-message.ts';
 
@@ -110,7 +111,8 @@ function messageOf(command: Command): mokv.v1.ICommand {
     changeset: changeset ? bytesOf(changeset) : null,
   };
   if (request === undefined) return signed;
-  const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(message).finish());
+  const hashed = toCommandMessage(withoutValueTypes(command));
+  const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(hashed).finish());
   return { ...signed, request: { ...request, client: bytesOf(request.client), commandHash } };
 }
 

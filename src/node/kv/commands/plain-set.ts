@@ -41,6 +41,7 @@ export function isPlainSet(command: Command): command is PlainSet {
   return (
     command.type === 'set' &&
     command.condition === undefined &&
+    command.valueType === undefined &&
     command.ttlMs === undefined &&
     command.increment === undefined &&
     command.keepTtl !== true &&

@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { applyAt, newStore, restoreOf } from '../../../../test/support/kv/past-model.ts';
 import { raiseVersion } from '../../../../test/support/kv/store-model.ts';
 import { ReplicaHarness } from '../../../../test/support/raft/replica-harness.ts';
 import { FakeNode } from '../../../../test/support/server/fake-node.ts';
@@ -79,6 +80,25 @@ it.each(versions)('restores only the types that version %d has', async (version,
   expect(stamps.map(valueTypeOf)).toEqual([type, type]);
   expect(stamps.map(decodeAuthor)).toMatchObject([{ user }, { user }]);
 });
+
+it.each(versions)(
+  'keeps a restored type with its value only if version %d has types',
+  (version, type) => {
+    const source = newStore();
+    applyAt(source, 1, typedSet);
+    const touch = { type: 'touch', key, ttlMs: 5 } as const;
+    for (const write of [
+      touch,
+      { type: 'set', key, value: Buffer.alloc(0), keepValue: true } as const,
+    ]) {
+      const store = newStore(version);
+      // This is how 0.6.0 restores: it doesn't know of types, and so it doesn't remove them.
+      applyAt(store, 2, ...restoreOf(source.view()), write);
+      expect(store.get(key)).toMatchObject({ value: '1', version: 2 });
+      expect(valueTypeOf(store.get(key)?.stamp)).toBe(type);
+    }
+  },
+);
 
 it('makes a single node raise its version before the first typed write', () => {
   const harness = new ReplicaHarness(['n1'], { clusterVersion: clusterVersions.current });
