@@ -15,6 +15,7 @@ describe('conditions', async () => {
 
   it.each([
     [ifElse('key.debug != false'), 'n'],
+    [`{% for one in data.debug %}x{% endfor %}${ifElse('data.debug contains "a"')}`, 'n'],
     [ifElse('5432 == key["db/port"]'), 'y'],
     [ifElse('data.debug == "false" and data.tls == "true" and data.nine == "9"'), 'y'],
     [ifElse('key.nine > key.ten') + ifElse('key.nine <= key.ten'), 'ny'],

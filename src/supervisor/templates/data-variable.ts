@@ -98,8 +98,8 @@ export class Keyword extends WrappedValue {
     return value.#text === 'false' ? false : value.#typed;
   }
 
-  override valueOf(): string {
-    return this.#text;
+  override valueOf(): string | false {
+    return this.#text !== 'false' && this.#text;
   }
 
   override toJSON(): unknown {

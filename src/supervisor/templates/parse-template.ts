@@ -57,9 +57,9 @@ export function parseTemplate(text: string, path: string, budget: Budget = new B
     // assignment.
     if (hasOwnData) Reflect.deleteProperty(view, 'data');
     const context = new MeteredContext(Object.assign(view, { env }), liquid, budget);
-    reader.attach(context);
+    using _ = reader.attach(context);
     const steps = liquid.renderer.renderTemplates(parsed, context) as Generator;
-    return runInSlices(steps)
+    return await runInSlices(steps)
       .then(String)
       .then(encodeOutput, (cause: unknown) => {
         throw templateError(path, text, cause, reader.currentKey);

@@ -20,11 +20,11 @@ export class ValueReader {
     );
   }
 
-  /** Starts a render. */
-  attach(context: Context): void {
-    this.#origins.clear();
+  /** Follows the lookups of one render. Disposing of the result releases its values. */
+  attach(context: Context): Disposable {
     const read = context.readProperty.bind(context);
     context.readProperty = (owner, name) => this.#derive([owner], () => read(owner, name));
+    return { [Symbol.dispose]: () => this.#origins.clear() };
   }
 
   /** Each read counts toward the step limit, because Liquid reads all of a map's values before looping over it. */
