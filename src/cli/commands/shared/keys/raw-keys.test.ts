@@ -20,7 +20,7 @@ it('list prints the bytes of a non-UTF-8 key', async () => {
 it.each(['export', 'list --after p/\ufffd', 'apply - --prefix p/ --prune --yes'])(
   '%s rejects the key and reports its name',
   async (line) => {
-    expect(await cluster.run(line.split(' '), { stdin: '{"key":"a","value":"1"}' })).toMatchObject({
+    expect(await cluster.run(line.split(' '), { stdin: 'a: 1' })).toMatchObject({
       exit: 2,
       stdout: line === 'export' ? expect.stringContaining('export is incomplete') : '',
       stderr: expect.stringMatching(/"p\/.+".* is not UTF-8/),
