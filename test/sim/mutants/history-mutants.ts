@@ -9,9 +9,12 @@ export const historyMutants: readonly Mutant[] = [
   one('history: authors are recorded before all nodes support them', `${kv}/store.ts`, {
     "if (this.#supports('authors'))\n": 'if (true)\n',
   }),
-  one('history: value types are recorded before all nodes support them', `${kv}/store.ts`, {
-    "this.#supports('valueTypes')": 'true',
-  }),
+  {
+    ...one('history: value types are recorded before all nodes support them', `${kv}/store.ts`, {
+      "this.#supports('valueTypes')": 'true',
+    }),
+    unitTest: 'src/node/server/mokv/value-types.test.ts',
+  },
   one('history: a snapshot loses retained versions', `${kv}/snapshot/snapshot-reader.ts`, {
     'retention: this.#retention,': 'retention: new Retention(this.#retention.rules),',
   }),
