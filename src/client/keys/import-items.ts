@@ -5,14 +5,7 @@ import { LinkedAbortController, race } from '../../shared/async/abort.ts';
 import { partialImportError } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { knownFields, mustBe } from '../../shared/formats/check-fields.ts';
-import { typeNumberOf } from '../../shared/keys/value-type.ts';
-import {
-  checkKey,
-  isDuration,
-  isValueType,
-  toValueBytes,
-  toWireNumber,
-} from '../check-arguments.ts';
+import { checkKey, isDuration, isValueType, toValueBytes } from '../check-arguments.ts';
 import {
   deadlineOf,
   streamTimeoutMs,
@@ -25,6 +18,7 @@ import type { Bytes, CallOptions, ImportedItem, ImportOptions, ImportResult } fr
 import { toCallError } from '../routing/call-errors.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
+import { setRequest } from './kv-messages.ts';
 
 const limits = {
   /**
@@ -159,15 +153,10 @@ async function* splitIntoParts(
   for await (const item of items) {
     if (finished.aborted) break;
     const { key } = item;
-    const { ttlMs, valueType } = knownFields('an item', item, optionalFields);
+    const options = knownFields('an item', item, optionalFields);
     checkKey(key);
     const value = toValueBytes(item.value);
-    part.push({
-      key,
-      value,
-      ...(valueType && { valueType: typeNumberOf(valueType) }),
-      ...(ttlMs === undefined ? {} : { ttlMs: toWireNumber(ttlMs) }),
-    });
+    part.push(setRequest(key, value, options));
     bytes += key.length + value.byteLength;
     if (part.length < limits.partItemsMax && bytes < limits.partBytesMax) continue;
     yield part;

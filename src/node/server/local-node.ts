@@ -167,7 +167,7 @@ export function viewAt(
 }
 
 /** Whether this is a single-node cluster without hold-version, which raises its version on demand. */
-export function raisesVersionAlone(node: Pick<LocalNode, 'status'>): boolean {
+function raisesVersionAlone(node: Pick<LocalNode, 'status'>): boolean {
   const { configuration, versionHolders } = node.status().raft;
   return configuration.servers.length === 1 && versionHolders.length === 0;
 }

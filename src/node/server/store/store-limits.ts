@@ -1,6 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import type { ByteString } from '../../../shared/keys/byte-string.ts';
-import { textOf } from '../../../shared/keys/byte-string.ts';
+import { type ByteString, textOf } from '../../../shared/keys/byte-string.ts';
 import { isChangesetId } from '../../../shared/keys/changeset.ts';
 import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { isMarker, typeNameOf } from '../../../shared/keys/value-type.ts';
@@ -84,9 +83,7 @@ function checkSet({ key, value, valueType: number, keepTtl, ttlMs, leaseId }: Se
   const valueType = typeNameOf(number);
   if (valueType === undefined) throw invalid(`${quoted(textOf(key))} has an unknown value type`);
   if (isMarker({ valueType }) && !(key.endsWith('/') && value.length === 0))
-    throw invalid(
-      `${quoted(textOf(key))} cannot have the type ${valueType}, which is only for an empty key that ends in a slash`,
-    );
+    throw invalid(`the marker ${quoted(textOf(key))} must end in a slash and have no value`);
 }
 
 function checkChangeset(id: string): void {
