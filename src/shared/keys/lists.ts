@@ -26,7 +26,7 @@ export function listLength(names: readonly string[], type?: ValueType): number |
   return length > 0 && length === names.length ? length : undefined;
 }
 
-export function isIndex(name: string): boolean {
+function isIndex(name: string): boolean {
   return /^(0|[1-9]\d*)$/.test(name);
 }
 

@@ -113,7 +113,7 @@ export class Delivery {
     }
     const variables = options.variables ? this.#resolveVariables(entries, options.variables) : {};
     const marked = markOverridden(entries, options.prefixes, options.variables);
-    if (this.directory) marked.forEach(rejectOverridden);
+    if (this.directory && options.variables) marked.forEach(rejectOverridden);
     const files = await renderFiles(options.templates, marked, options.mode);
     const changed: DeliveryChanges = {
       variables: !isDeepStrictEqual(variables, this.variables),

@@ -45,10 +45,10 @@ export async function readTemplates(
   return files;
 }
 
-/** A template's own text is output, so nothing is converted: not its encoding, BOM or line endings. */
+/** A template's own text is output, so only a BOM is removed, which few programs accept. */
 async function readExactText(path: string): Promise<string> {
   const { bytes } = await readSmallFile(path);
-  const text = bytes.toString();
+  const text = new TextDecoder().decode(bytes);
   // UTF-16 without a BOM can be valid UTF-8, in which no tag would be found.
   const offset = text.search(isUtf8(bytes) ? /\{\0[{%]/ : /\uFFFD/);
   if (offset === -1) return text;

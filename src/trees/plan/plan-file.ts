@@ -11,9 +11,9 @@ import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
 import type { FileContent } from '../formats/file-content.ts';
 import { isPermanent, readItems } from '../read-items.ts';
 import { type Plan, type PlannedChange, planWrites } from './plan.ts';
-import { planRemovals, type RemovalOptions, scanReadable } from './plan-removals.ts';
+import { planRemovals, type RemovalOptions } from './plan-removals.ts';
 import { fitToCluster, readTarget } from './read-target.ts';
-import { scanKeys } from './scan-keys.ts';
+import { scanKeys, scanReadable } from './scan-keys.ts';
 import { checkSiblings, type SiblingOptions } from './sibling-trees.ts';
 
 interface FilePlanOptions extends SiblingOptions, RemovalOptions {

@@ -1,6 +1,4 @@
 import type { Item } from '../../client/kv-api.ts';
-import { MokvError } from '../../shared/errors.ts';
-import { orFailure } from '../../shared/failures.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { enclosingLists, findLists } from '../../shared/keys/lists.ts';
 import { isMarker } from '../../shared/keys/value-type.ts';
@@ -8,7 +6,7 @@ import type { TreeContext } from '../context.ts';
 import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
 import { readItems } from '../read-items.ts';
 import { type Desired, type Plan, planPruning } from './plan.ts';
-import { type Span, scanSpans } from './scan-keys.ts';
+import { type Span, scanReadable } from './scan-keys.ts';
 
 export interface RemovalOptions {
   /** Deletes the keys under the prefix that are not desired. */
@@ -30,33 +28,34 @@ export async function planRemovals(
   options: RemovalOptions,
 ): Promise<Required<Omit<Plan, 'unchanged'>>> {
   const { values, lists } = desired;
-  const shape = shapeOf(desired);
-  const isDefined = (item: Item): boolean =>
-    isFolderKey(item, '') && (shape.folders.has(item.key) || values.has(item.key.slice(0, -1)));
-  // The input may have only some of the numbered keys that a marker describes.
-  const isOutdated = (marker: Item): boolean =>
-    !shape.numbered.has(marker.key) ||
-    (lists.has(marker.key) && !(options.mergeLists && marker.valueType === 'list'));
-  const extra = options.prune ? stored : await readExtra(context, desired, stored, options);
-  const changes = planPruning(values, extra).flatMap((change) => {
-    if (!isDefined(change.before)) return change;
-    if (isMarker(change.before) && (options.prune || isOutdated(change.before)))
-      return { ...change, isTypeOnly: true };
-    return options.prune ? change : [];
+  const { prune, replaceLists, mergeLists } = options;
+  const extra = prune ? stored : await readExtra(context, desired, stored, options);
+  const deletions = planPruning(values, extra);
+  if (deletions.length === 0) return { changes: [], risks: [] };
+  const [folders, numbered] = [new Set(values.keys().flatMap(foldersOf)), numberedFolders(desired)];
+  // A marker still describes a numbered folder of which the input has only some keys.
+  const isStillNeeded = ({ key, valueType }: Item): boolean =>
+    numbered.has(key) && (!lists.has(key) || (mergeLists === true && valueType === 'list'));
+  const changes = deletions.flatMap((change) => {
+    const { key, before } = change;
+    const holdsNoData =
+      isFolderKey(before, '') && (folders.has(key) || values.has(key.slice(0, -1)));
+    if (!holdsNoData) return change;
+    if (!isMarker(before)) return prune ? change : [];
+    return prune || !isStillNeeded(before) ? { ...change, isTypeOnly: true } : [];
   });
   const lost = changes.filter(({ isTypeOnly }) => !isTypeOnly).map(({ key }) => key);
-  if (options.prune || options.replaceLists || lost.length === 0) return { changes, risks: [] };
+  if (prune || replaceLists || lost.length === 0) return { changes, risks: [] };
   const message = `replacing a list would delete ${formatKeyCount(lost)} that merging would keep`;
   const hint = 'add --replace-lists to delete what the input omits, or --merge-lists to keep it';
   return { changes, risks: [{ check: 'ambiguous-list', message, hint }] };
 }
 
-/** Returns the desired folders, and the starts of those that have a numbered key, as in `enclosingLists`. */
-function shapeOf({ values }: Desired) {
-  const keys = [...values.keys()];
+/** Returns the desired folders that have a numbered key, named as in `enclosingLists`. */
+function numberedFolders({ values }: Desired): Set<string> {
   const startsOf = (key: string) =>
-    Array.from(key.matchAll(/[/[](?=\d+([/\]]|$))/g), ({ index }) => key.slice(0, index + 1));
-  return { folders: new Set(keys.flatMap(foldersOf)), numbered: new Set(keys.flatMap(startsOf)) };
+    key.matchAll(/[/[](?=\d+([/\]]|$))/g).map(({ index }) => key.slice(0, index + 1));
+  return new Set(values.keys().flatMap(startsOf));
 }
 
 /**
@@ -75,30 +74,20 @@ async function readExtra(
   const places = keys.flatMap((key) => [...foldersOf(`${key}/`), `${key}[`]);
   const starts = new Set([...lists, ...places.filter(({ length }) => length > prefix.length)]);
   const firsts = (await scanReadable(context, [...starts].map(spanOfFirstItem))).keys;
-  const markers = await readItems(
-    context,
-    firsts.filter((key) => starts.has(key) && key.endsWith('/')),
+  const folderKeys = firsts.filter((key) => starts.has(key) && key.endsWith('/'));
+  const markers = new Map(
+    [...(await readItems(context, folderKeys))].filter(([, one]) => isMarker(one)),
   );
-  const extra = new Map([...markers].filter(([, item]) => isMarker(item)));
-  if (mergeLists) return extra;
-  const { numbered } = shapeOf(desired);
-  const candidates = new Set(
-    firsts.flatMap((key) =>
-      enclosingLists(key, starts).filter(
-        (start) => !numbered.has(start) && /^0(\/|\]|$)/.test(key.slice(start.length)),
-      ),
-    ),
+  if (mergeLists) return markers;
+  const hasFirstItem = firsts.flatMap((key) =>
+    enclosingLists(key, starts).filter((start) => /^0(\/|\]|$)/.test(key.slice(start.length))),
   );
+  const candidates = new Set(hasFirstItem).difference(numberedFolders(desired));
   const found = (await scanReadable(context, [...candidates].map(spanOfList))).keys;
-  const former = findLists([...found.map((key) => ({ key })), ...extra.values()], '');
+  const former = findLists([...found.map((key) => ({ key })), ...markers.values()], '');
   const listed = await listKeys(context, lists.union(former.intersection(candidates)));
-  return new Map([
-    ...extra,
-    ...(await readItems(
-      context,
-      listed.filter((key) => !values.has(key)),
-    )),
-  ]);
+  const omitted = listed.filter((key) => !values.has(key));
+  return new Map([...markers, ...(await readItems(context, omitted))]);
 }
 
 /** Returns the lists' stored keys, including the value left over when `hosts: a` becomes `hosts: [a, b]`. */
@@ -126,15 +115,4 @@ function spanOfFirstItem(list: string): Span {
   return list.endsWith('/')
     ? { start: list, end: `${list}00` }
     : { start: `${list}0]`, end: `${list}0^` };
-}
-
-/** Finds no keys if permission is denied. */
-export async function scanReadable(context: TreeContext, spans: readonly Span[]) {
-  let isComplete = true;
-  const onRestricted = (): void => {
-    isComplete = false;
-  };
-  const scan = scanSpans(context, spans, { onRestricted });
-  const keys = await orFailure(scan, ['PERMISSION_DENIED']);
-  return keys instanceof MokvError ? { keys: [], isComplete: false } : { keys, isComplete };
 }

@@ -1,4 +1,6 @@
 import type { KeyRange, RestrictionListener } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { sortsBefore } from '../../shared/keys/byte-string.ts';
 import type { TreeContext } from '../context.ts';
 
@@ -45,7 +47,7 @@ export interface Span {
 }
 
 /** Scans the spans. Those that are close together share a request. */
-export async function scanSpans(
+async function scanSpans(
   context: TreeContext,
   spans: readonly Span[],
   restriction?: RestrictionListener,
@@ -59,4 +61,15 @@ export async function scanSpans(
     return pending.at(-1)?.start;
   };
   return scanKeys(context, { start, end }, seek, restriction);
+}
+
+/** Like `scanSpans`, but finds no keys if permission is denied. */
+export async function scanReadable(context: TreeContext, spans: readonly Span[]) {
+  let isComplete = true;
+  const onRestricted = (): void => {
+    isComplete = false;
+  };
+  const scan = scanSpans(context, spans, { onRestricted });
+  const keys = await orFailure(scan, ['PERMISSION_DENIED']);
+  return keys instanceof MokvError ? { keys: [], isComplete: false } : { keys, isComplete };
 }

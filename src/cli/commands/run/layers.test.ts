@@ -117,7 +117,7 @@ describe('an override that only has the same variable name', () => {
     cluster.setKeys({ 'base/db/host': 'old', 'base/a': '1', 'prod/DB_HOST': 'new' }),
   );
 
-  it.each(['--template ~/in', '--dir ~/d', '--env --template ~/in -- true'])(
+  it.each(['--template ~/in', '--dir ~/d --env -- true', '--env --template ~/in -- true'])(
     'is refused with %s',
     async (flags) => {
       await expectRefusal(

@@ -233,13 +233,13 @@ describe('files', () => {
     },
   );
 
-  it("keep their mode and their link, and the template's bytes", async () => {
+  it("keep their mode and their link, and the template's line endings", async () => {
     save('in', '\uFEFF{% if key.a -%}\r\n{{ key.a }}\r\n{% endif %}\r');
     save('real', '');
     chmodSync(at('real'), 0o664);
     symlinkSync('real', at('out'));
     const { stdout } = await run('--prefix c/ --once --template ~/in:~/out --template ~/in');
-    const output = '\uFEFF1\r\n\r';
+    const output = '1\r\n\r';
     expect([`${Buffer.from(stdout, 'latin1')}`, read('real'), modeOf('real')]).toEqual([
       output,
       output,

@@ -9,14 +9,14 @@ const { cluster, save, run } = runForEachTest();
 async function succeed(line: string, stdin = ''): Promise<string> {
   const { exit, stdout, stderr } = await cluster.run(line, { stdin });
   expect(exit, stderr).toBe(0);
-  return stdout;
+  return Buffer.from(stdout, 'latin1').toString();
 }
 
 async function renderJson(prefix: string): Promise<unknown> {
   save('in', '{{ data | json }}');
   const { exit, stdout, stderr } = await run(`--prefix ${prefix} --template ~/in --once`);
   expect(exit, stderr).toBe(0);
-  return JSON.parse(stdout);
+  return JSON.parse(Buffer.from(stdout, 'latin1').toString());
 }
 
 describe('an independent parser reads the same from the export and the json filter as from', () => {
@@ -31,7 +31,11 @@ describe('an independent parser reads the same from the export and the json filt
     fc.integer().map((number) => number / 1000),
   );
   const options = { noNullPrototype: true, maxKeys: 4 };
-  const name = fc.oneof(fc.constantFrom(...names), text.filter(Boolean));
+  // An unquoted YAML name that ends in a quote is rejected as a typo.
+  const name = fc.oneof(
+    fc.constantFrom(...names),
+    text.filter((one) => /[^"]$/.test(one)),
+  );
   const { map } = fc.letrec((tie) => ({
     node: fc.oneof({ maxDepth: 3 }, scalar, fc.array(tie('node'), { maxLength: 3 }), tie('map')),
     map: fc.dictionary(name, tie('node'), options),
