@@ -11,6 +11,7 @@ import { count } from '../../shared/text/quantity.ts';
 import { exportFormats, isConfigFileName } from '../../trees/formats/file-format.ts';
 import { readJsonRecords, rejectFailedExport } from '../../trees/formats/json-records.ts';
 import { ExportReader } from '../../trees/formats/read-export.ts';
+import { describeUntyped } from '../../trees/plan/read-target.ts';
 import { checkSiblings } from '../../trees/plan/sibling-trees.ts';
 import { endsMidSegment } from '../../trees/tree-prefix.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
@@ -71,13 +72,15 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   const reader = new ExportReader(run.options.format);
   let sent = 0;
   let processed = 0;
+  let untyped = 0;
   // Once keys have been sent, answering no could not leave the store unchanged.
   const onRisk = (risk: Risk) => (sent === 0 ? checkSafety : warnOrRefuse)(run, risk);
-  async function* items(keepsMarkers: boolean): AsyncGenerator<ImportedItem, void, void> {
+  async function* items(keepsTypes: boolean): AsyncGenerator<ImportedItem, void, void> {
     await checkFile(run, file);
     for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
+      if (item.valueType && !keepsTypes) untyped += 1;
       // Without its type, a marker would be delivered as an empty value.
-      if (isMarker(item) && !keepsMarkers) continue;
+      if (isMarker(item) && !keepsTypes) continue;
       yield withPrefix(run, item);
       progress.add(1);
       sent += 1;
@@ -88,9 +91,9 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   };
   const result = await withTransferClient(run, async (client, call) => {
     const write = dryRun ? call : await inChangeset(client, call);
-    const keepsMarkers = await client.recordsValueTypes(call);
+    const keepsTypes = await client.recordsValueTypes(call);
     const options = { ...write, ifAbsent, dryRun, onProgress };
-    return client.import(items(keepsMarkers), options).catch((error: unknown) => {
+    return client.import(items(keepsTypes), options).catch((error: unknown) => {
       if (!hasCode(error, 'USAGE')) throw error;
       if (sent === 0) throw withApplyHint(run, error, file);
       // The client reports an error in the input only between batches, so the count is exact.
@@ -100,6 +103,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   }).finally(() => progress.end());
   await print(run, result, reader.leased.count);
   for (const note of reader.notes()) await printWarning(run, note);
+  if (untyped > 0) await printWarning(run, describeUntyped(untyped));
   reader.rejectBinaryKeys();
 }
 

@@ -49,3 +49,10 @@ export function findLists(
   );
   return new Set(lists.map(([start]) => start));
 }
+
+/** Returns the folders that have a numbered key, and so may be all or part of a list, named as in `enclosingLists`. */
+export function numberedFolders(keys: IteratorObject<string>): Set<string> {
+  const startsOf = (key: string) =>
+    key.matchAll(/[/[](?=\d+([/\]]|$))/g).map(({ index }) => key.slice(0, index + 1));
+  return new Set(keys.flatMap(startsOf));
+}

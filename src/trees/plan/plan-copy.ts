@@ -144,12 +144,13 @@ function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | u
 
 /**
  * Whether the change overwrites an existing key and therefore requires `overwrite`. A destination key that already
- * has the source's value doesn't count, so an interrupted copy or rename can be rerun, unless its TTL would be
- * added, removed or shortened.
+ * has the source's value doesn't count, so an interrupted copy or rename can be rerun, unless it would lose its
+ * type, or its TTL would be added, removed or shortened.
  */
 function replaces(change: PlannedChange): boolean {
   if (change.action !== 'update') return false;
-  if (changesValue(change)) return true;
+  const { valueType = change.valueType } = change.before;
+  if (changesValue(change) || valueType !== change.valueType) return true;
   const [{ remainingMs }, atMs] = [change.before, change.localExpiresAtMs];
   if (remainingMs === undefined || atMs === undefined) return remainingMs !== atMs;
   return steadyTimeMs() + remainingMs > atMs + limits.expiryLagMsMax;

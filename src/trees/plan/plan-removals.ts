@@ -1,6 +1,6 @@
 import type { Item } from '../../client/kv-api.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
-import { enclosingLists, findLists } from '../../shared/keys/lists.ts';
+import { enclosingLists, findLists, numberedFolders } from '../../shared/keys/lists.ts';
 import { isMarker } from '../../shared/keys/value-type.ts';
 import type { TreeContext } from '../context.ts';
 import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
@@ -32,7 +32,10 @@ export async function planRemovals(
   const extra = prune ? stored : await readExtra(context, desired, stored, options);
   const deletions = planPruning(values, extra);
   if (deletions.length === 0) return { changes: [], risks: [] };
-  const [folders, numbered] = [new Set(values.keys().flatMap(foldersOf)), numberedFolders(desired)];
+  const [folders, numbered] = [
+    new Set(values.keys().flatMap(foldersOf)),
+    numberedFolders(values.keys()),
+  ];
   // A marker still describes a numbered folder of which the input has only some keys.
   const isStillNeeded = ({ key, valueType }: Item): boolean =>
     numbered.has(key) && (!lists.has(key) || (mergeLists === true && valueType === 'list'));
@@ -49,13 +52,6 @@ export async function planRemovals(
   const message = `replacing a list would delete ${formatKeyCount(lost)} that merging would keep`;
   const hint = 'add --replace-lists to delete what the input omits, or --merge-lists to keep it';
   return { changes, risks: [{ check: 'ambiguous-list', message, hint }] };
-}
-
-/** Returns the desired folders that have a numbered key, named as in `enclosingLists`. */
-function numberedFolders({ values }: Desired): Set<string> {
-  const startsOf = (key: string) =>
-    key.matchAll(/[/[](?=\d+([/\]]|$))/g).map(({ index }) => key.slice(0, index + 1));
-  return new Set(values.keys().flatMap(startsOf));
 }
 
 /**
@@ -82,7 +78,7 @@ async function readExtra(
   const hasFirstItem = firsts.flatMap((key) =>
     enclosingLists(key, starts).filter((start) => /^0(\/|\]|$)/.test(key.slice(start.length))),
   );
-  const candidates = new Set(hasFirstItem).difference(numberedFolders(desired));
+  const candidates = new Set(hasFirstItem).difference(numberedFolders(values.keys()));
   const found = (await scanReadable(context, [...candidates].map(spanOfList))).keys;
   const former = findLists([...found.map((key) => ({ key })), ...markers.values()], '');
   const listed = await listKeys(context, lists.union(former.intersection(candidates)));

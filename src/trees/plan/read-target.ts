@@ -1,9 +1,13 @@
 import type { Item } from '../../client/kv-api.ts';
-import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { isMarker } from '../../shared/keys/value-type.ts';
+import { count } from '../../shared/text/quantity.ts';
 import type { TreeContext } from '../context.ts';
 import { readAllItems, readItems } from '../read-items.ts';
 import type { Desired } from './plan.ts';
+
+export function describeUntyped(keys: number): string {
+  return `until its upgrade is complete, the cluster cannot record the type of ${count(keys, 'key')}`;
+}
 
 /** Removes the types and markers if the cluster cannot record them. */
 export async function fitToCluster(context: TreeContext, desired: Desired): Promise<Desired> {
@@ -11,9 +15,7 @@ export async function fitToCluster(context: TreeContext, desired: Desired): Prom
   const { values, types } = desired;
   const typed = [...types.keys()].filter((key) => types.get(key));
   if (typed.length === 0 || (await client.recordsValueTypes(call))) return desired;
-  await reporter.note(
-    `until its upgrade is complete, the cluster cannot record the type of ${formatKeyCount(typed)}`,
-  );
+  await reporter.note(describeUntyped(typed.length));
   const plain = [...values].filter(([key]) => !isMarker({ valueType: types.get(key) }));
   return { ...desired, values: new Map(plain), types: new Map() };
 }

@@ -136,6 +136,25 @@ describe('a typed tree', () => {
     expect((await cluster.run('diff - --prefix p/', { stdin: file })).stderr).toBe('');
   });
 
+  it('is replaced by an untyped copy only with --overwrite', async () => {
+    await apply();
+    await succeed('set q/pin 482913');
+    expect((await cluster.run('copy -r q/ p/')).stderr).toContain('--overwrite');
+    await succeed('copy -r p/ q/');
+    expect(await succeed('export q/ -o yaml')).toBe(file);
+  });
+
+  it('is stored as in 0.6.0, with a note, while the cluster is held at version 14', async () => {
+    cluster.store.holdVersion(14);
+    const note = expect.stringMatching(/cannot record the type of \d key/);
+    const applied = await cluster.run('apply - --prefix p/', { stdin: file });
+    expect(applied).toMatchObject({ exit: 0, stderr: note });
+    const stdin = '{"key":"p/deny/","value":"","value_type":"list"}';
+    expect(await cluster.run('import -', { stdin })).toMatchObject({ exit: 0, stderr: note });
+    expect(await succeed('export p/ -o yaml')).toBe('pin: 482913\nratio: "0.3"\n');
+    expect((await cluster.run('diff - --prefix p/ --prune', { stdin: file })).exit).toBe(0);
+  });
+
   it('is not pruned by a file with only an empty map', async () => {
     await apply();
     const { stderr } = await cluster.run('apply - --prefix p/ --prune -y', { stdin: 'a: {}' });
