@@ -11,7 +11,7 @@ const trueWord = /^\s*(true|yes|on|1)\s*$/i;
 const numeric = /^\s*[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?\s*$/i;
 const integer = /^\s*[+-]?\d+\s*$/;
 const version = /^v?\d+(\.(0|[1-9]\d*))+$/;
-const versionOrder = new Intl.Collator('en', { numeric: true });
+const naturalOrder = new Intl.Collator('en', { numeric: true });
 
 /** Returns undefined for a value that looks false, but that Liquid takes as true. */
 export function truthOf(given: unknown): boolean | undefined {
@@ -41,10 +41,7 @@ function isSpecialLiteral(value: unknown): value is { equals(other: unknown): un
 
 function spells(text: unknown, other: unknown): boolean {
   if (typeof text !== 'string') return false;
-  // Liquid has already rounded a literal of 2^53 or more.
-  const isExact =
-    typeof other === 'number' ? Math.abs(other) < 2 ** 53 : typeof other === 'boolean';
-  if (isExact && text === `${other}`) return true;
+  if (typeof other === 'boolean' && text === `${other}`) return true;
   const isSimilar =
     typeof other === 'number'
       ? numeric.test(text) && Number(text) === other
@@ -52,8 +49,10 @@ function spells(text: unknown, other: unknown): boolean {
         ? (other ? trueWord : falseWord).test(text)
         : (other === 'true' || other === 'false') && text.trim() === other;
   if (!isSimilar) return false;
+  // 010 may be octal or an ID, and Liquid has already rounded a literal of 2^53 or more.
+  if (typeof other === 'number' && Math.abs(other) < 2 ** 53 && !/^\D*0\d/.test(text)) return true;
   throw new MokvError('CONFIG', 'the compared values differ only in their spelling', {
-    hint: 'compare key["NAME"] with a quoted string, or convert it first with | strip or | plus: 0',
+    hint: 'compare key["NAME"] with its exact text in quotes, such as "off"',
   });
 }
 
@@ -61,21 +60,40 @@ export function isNumeric(value: unknown): boolean {
   return typeof toValue(value) !== 'object' && numeric.test(`${value}`);
 }
 
-/** Orders two numbers or versions. Returns undefined for other values. */
+/** Orders two numbers or versions, and is NaN if one is missing. Returns undefined for text and other values. */
 export function compare(left: unknown, right: unknown): number | undefined {
+  if ([left, right].some((one) => toValue(meaningOf(one)) == null)) return Number.NaN;
   if ([left, right].some((one) => typeof toValue(one) === 'object')) return undefined;
   const [a, b] = [`${left}`, `${right}`];
-  const asVersions = version.test(a) && version.test(b) ? versionOrder.compare(a, b) : undefined;
-  if (!numeric.test(a) || !numeric.test(b)) return asVersions;
-  const isRounded = [left, right].some((one) => typeof one === 'number');
-  if (!isRounded && integer.test(a) && integer.test(b)) return Number(BigInt(a) - BigInt(b));
+  // A number as one operand states the intent.
+  const hasNumber = typeof left === 'number' || typeof right === 'number';
+  const areVersions = !hasNumber && version.test(a) && version.test(b);
+  if (!numeric.test(a) || !numeric.test(b)) {
+    if (areVersions) return naturalOrder.compare(a, b);
+    return hasNumber || areMisordered(a, b) ? rejectAsNumber() : undefined;
+  }
+  if (!hasNumber && integer.test(a) && integer.test(b)) return Number(BigInt(a) - BigInt(b));
   const order = Math.sign(Number(a) - Number(b));
-  // A number as one operand states the intent, unless the other has a trailing zero, as 1.10 has.
-  const texts = [left, right].filter((one) => typeof one === 'string');
-  const mayBeVersion = texts.length === 2 || texts[0]?.endsWith('0');
-  if (!mayBeVersion || (asVersions ?? order) === order) return order;
+  if (!areVersions || naturalOrder.compare(a, b) === order) return order;
   throw new MokvError('CONFIG', 'the values have one order as decimals and another as versions', {
-    hint: 'convert a decimal first with | plus: 0, or a version to three parts with | append: ".0"',
+    hint: 'convert one first: {% assign x = VALUE | plus: 0 %} for a decimal, or | append: ".0" for a version',
+  });
+}
+
+/** Whether two amounts, such as 30s and 5s, are in another order as text. */
+function areMisordered(a: string, b: string): boolean {
+  return /^\d/.test(a) && /^\d/.test(b) && a < b !== naturalOrder.compare(a, b) < 0;
+}
+
+/** Converts an operand of arithmetic, for which Liquid would read 1e3 and "1m" as 1, and other text as 0. */
+export function toNumber(operand: unknown): unknown {
+  if (typeof toValue(operand) !== 'string') return operand;
+  return isNumeric(operand) ? Number(`${operand}`) : rejectAsNumber();
+}
+
+function rejectAsNumber(): never {
+  throw new MokvError('CONFIG', 'a value that is used as a number is not one', {
+    hint: 'remove its unit first, as in {% assign n = VALUE | remove: "s" %}, or give it a default',
   });
 }
 

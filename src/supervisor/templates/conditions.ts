@@ -1,16 +1,17 @@
 import type { Context, Liquid, Template as Node, Value } from 'liquidjs';
 import { CaseTag, IfTag, TypeGuards, toValueSync, UnlessTag } from 'liquidjs';
 import { MokvError } from '../../shared/errors.ts';
-import { compare, isEqual, isNumeric, truthOf } from './compare-values.ts';
+import { compare, isEqual, isNumeric, toNumber, truthOf } from './compare-values.ts';
 import { emptyCollections, Keyword } from './data-variable.ts';
 import type { ValueReader } from './value-reader.ts';
 import { evaluate, wrapFilters, wrapOperators, wrapValue } from './wrap-liquid.ts';
 
+const arithmetic = 'abs at_least at_most ceil divided_by floor minus modulo plus round times';
 const searches = ['where', 'reject', 'find', 'find_index', 'has'];
 const expressionSearches = searches.map((name) => `${name}_exp`);
 
 /**
- * Makes every operator and filter that tests or compares values follow compare-values.ts. Call it before parsing, and
+ * Makes every operator and filter that tests, compares or calculates with values follow compare-values.ts. Call it before parsing, and
  * pass each expression of a parsed tag to the function that it returns.
  */
 export function adaptConditions(liquid: Liquid, reader: ValueReader) {
@@ -42,10 +43,22 @@ export function adaptConditions(liquid: Liquid, reader: ValueReader) {
   wrapFilters(liquid, expressionSearches, (run, [items, name, test]) =>
     run([items, name, `${test} | __holds`]),
   );
+  // As in any other condition, a field may be missing.
+  wrapFilters(liquid, [...searches, ...expressionSearches], (run, _, context) => {
+    const { strictVariables } = context;
+    context.strictVariables = false;
+    const result = run();
+    context.strictVariables = strictVariables;
+    return result;
+  });
+  const number = reader.traced(toNumber);
+  wrapFilters(liquid, arithmetic.split(' '), (run, operands) =>
+    run(operands.map((one) => number(one))),
+  );
   wrapFilters(liquid, ['sort', 'sort_natural'], (run, [, property], context) => {
     const pairs = (run() as unknown[]).map((item) => [item, read(item, property, context)]);
     // Names that happen to look like numbers stay in text order among other names. Missing values stay last.
-    if (pairs.every(([, one]) => isNumeric(one ?? 0))) pairs.sort((a, b) => order(a[1], b[1]) ?? 0);
+    if (pairs.every(([, one]) => isNumeric(one ?? 0))) pairs.sort((a, b) => order(a[1], b[1]) || 0);
     return pairs.map(([item]) => item);
   });
   wrapFilters(liquid, ['default'], (run, [value, fallback]) => {
@@ -69,7 +82,7 @@ export function adaptConditions(liquid: Liquid, reader: ValueReader) {
 
 function reject(): never {
   const hint =
-    'use data.NAME for a boolean, != nil for existence, or compare, as in == "on" or != 0; | strip removes a newline';
+    'compare it, as in != "off" or != 0, or test existence with != nil; only an exact false in data.NAME is false';
   throw new MokvError('CONFIG', 'a value that looks false would count as true', { hint });
 }
 

@@ -1,23 +1,13 @@
 import type { Liquid } from 'liquidjs';
 import { MokvError } from '../../shared/errors.ts';
 import { parseExactJson } from '../../shared/formats/json.ts';
-import { WrappedValue, wrapFilters } from './wrap-liquid.ts';
+import { WrappedValue } from './wrap-liquid.ts';
 
 const integer = /^-?\d+$/;
-const arithmetic = 'abs at_least at_most ceil divided_by floor minus modulo plus round times'.split(
-  ' ',
-);
 
-/**
- * Registers the `parse_json` filter, which preserves numbers too precise for a double, and adapts other filters to
- * accept those numbers.
- */
+/** Registers the `parse_json` filter, which preserves numbers too precise for a double. */
 export function registerJsonFilters(liquid: Liquid): void {
   liquid.registerFilter('parse_json', (text: unknown) => parseValue(`${text}`));
-  // Convert to numbers first, because arithmetic filters ignore the exponent in a string.
-  wrapFilters(liquid, arithmetic, (run, operands) =>
-    run(operands.map((operand) => (operand instanceof ExactNumber ? Number(operand) : operand))),
-  );
 }
 
 /**

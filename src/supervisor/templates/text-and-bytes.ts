@@ -11,7 +11,8 @@ const escapedByte = /([\udc80-\udcff]+)/u;
 export function decodeValue(entry: Entry): string {
   rejectOverridden(entry);
   if (isUtf8(entry.value)) return entry.value.toString();
-  throw invalidKeyError(entry.key, 'has a value that is not UTF-8');
+  const hint = 'deliver it with --dir, or store it as Base64 and print it with base64_decode';
+  throw invalidKeyError(entry.key, 'has a value that is not UTF-8', hint);
 }
 
 /** Makes `base64_decode` keep binary data, and the other filters reject it. */
