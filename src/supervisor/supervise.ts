@@ -5,7 +5,7 @@ import { MokvError } from '../shared/errors.ts';
 import { orFailure, unreachableCodes } from '../shared/failures.ts';
 import { quoted } from '../shared/text/quoted.ts';
 import type { DeliveryChanges } from './delivery/delivery.ts';
-import { type Keys, type Layers, valuesOf } from './keys/key-entries.ts';
+import type { Keys, Layers } from './keys/key-entries.ts';
 import { LostKeys } from './keys/lost-keys.ts';
 import { mergeLayers } from './keys/merge-layers.ts';
 import { WatchedKeys } from './keys/watched-keys.ts';
@@ -91,9 +91,9 @@ class Supervisor {
     if (read === false) return;
     const keys = read instanceof MokvError ? await this.#fromCache(read) : read;
     // If all prefixes are empty, the delivery fails.
-    if (!options.allowEmpty && valuesOf(keys.entries).length > 0) {
+    if (!options.allowEmpty && keys.entries.length > 0) {
       const hint = 'if it is optional, add --allow-empty';
-      for (const { prefix } of keys.sections.filter((one) => valuesOf(one.entries).length === 0)) {
+      for (const { prefix } of keys.sections.filter(({ entries }) => entries.length === 0)) {
         const message = `no keys found under ${quoted(prefix)}`;
         reporter.warn({ check: 'empty-prefix', message, hint });
       }

@@ -105,7 +105,7 @@ export class Delivery {
 
   async #prepare(entries: readonly Entry[]) {
     const { options } = this.#context;
-    if (valuesOf(entries).length === 0 && !options.allowEmpty) {
+    if (entries.length === 0 && !options.allowEmpty) {
       const prefixes = options.prefixes.map(quoted).join(' or ');
       throw new MokvError('NOT_FOUND', `no keys found under ${prefixes}`, {
         hint: 'if this is expected, add --allow-empty',

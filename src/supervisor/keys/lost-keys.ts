@@ -2,14 +2,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { SupervisorContext } from '../supervisor-context.ts';
-import {
-  type Entry,
-  entriesFrom,
-  type Keys,
-  type Layers,
-  type Section,
-  valuesOf,
-} from './key-entries.ts';
+import { type Entry, entriesFrom, type Keys, type Layers, type Section } from './key-entries.ts';
 
 interface Loss {
   /** What to use instead of the section's entries. */
@@ -65,10 +58,9 @@ export class LostKeys {
       const reason = `has keys that are no longer readable, such as ${quoted(hidden[0].key)}`;
       return { entries: section.entries.concat(hidden), reason };
     }
-    // Markers alone are not keys, but losing the last one would bring back the list that it had replaced.
-    const lost = present.size === 0 ? used : valuesOf(used);
-    const isEmptied = lost.length > 0 && valuesOf(section.entries).length === 0;
-    return isEmptied ? { entries: last, reason: 'is empty' } : undefined;
+    return present.size === 0 && used.length > 0
+      ? { entries: last, reason: 'is empty' }
+      : undefined;
   }
 
   #report({ prefix, access }: Section, loss: Loss | undefined): void {

@@ -32,6 +32,8 @@ it.each([
   ['a/0 a/1 a/2', 'a/1', '0:a/0 1:a/1 0:a/2'],
   ['a/0 a/1', 'a/=map a/0', '1:a/ 1:a/0 0:a/1'],
   ['a/=map a/0 a/1', 'a/0', '0:a/ 1:a/0 0:a/1'],
+  ['0 1', 'a', '0:0 0:1 1:a'],
+  ['a/0/x', 'a/0/x a/0/y', '1:a/0/x 1:a/0/y'],
   ['a/b', 'a', '1:a 0:a/b'],
 ])('merges %j and %j', (earlier, later, result) => {
   expect(merge('auto', earlier, later)).toBe(result);
@@ -44,10 +46,12 @@ it.each([
   ['a/0/name', 'a/=list', 'a/0/name'],
   ['a/0/name', 'a', 'a/0/name'],
   ['a/0 a/404', 'a/0', 'a/404'],
+  ['a/0', 'a/k', 'a/0'],
+  ['a/0', 'a/=map', 'a/0'],
   ['a/0/name a/0/tags/0', 'a/0/name', 'a/0/tags/0'],
 ])('needs a flag for %j and %j', (earlier, later, field) => {
   expect(() => merge('auto', earlier, later)).toThrow(`"0:${field}"`);
-  expect(merge('replace', earlier, later)).toBe(`1:${later.replace('=list', '')}`);
+  expect(merge('replace', earlier, later)).toBe(`1:${later.replace(/=.*/, '')}`);
   expect(merge('merge', earlier, later)).toContain(`0:${field}`);
 });
 

@@ -55,10 +55,10 @@ describe('a list in a later prefix', () => {
     expect((await run(`${line} --merge-lists`)).stdout).toBe('{"allow":["c","b"]}');
   });
 
-  it('stays in effect if it is empty, and the last key of its prefix is deleted', async () => {
+  it('takes effect if it is empty and all that its prefix has, and outlasts the prefix', async () => {
+    start(`${layers} --template ~/in:~/out --strict`);
+    await holds('out', document);
     await apply('prod/', 'deny: []');
-    const told = start(`${layers} --template ~/in:~/out`);
-    await told('no keys found under "prod/"');
     await holds('out', '{"allow":["a","b"],"deny":[]}');
     cluster.store.delete('prod/deny/');
     cluster.setKeys({ 'base/allow/0': 'new' });
@@ -95,11 +95,6 @@ describe('a list of maps that would lose a field', () => {
       await holds('out', '{"u":[{"name":"guest"}]}');
     },
   );
-});
-
-it('has no keys in a prefix with only markers', async () => {
-  await apply('prod/', 'deny: []');
-  await expectRefusal('--prefix prod/ -- true', 3, 'no keys found');
 });
 
 it('restarts nothing for a change of type that no output shows', async () => {
