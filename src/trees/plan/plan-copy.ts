@@ -125,10 +125,11 @@ export async function planCopy(
   const expiryOf = (item: Item) => (ttl ? localExpiryOf(item, source.readAtMs) : undefined);
   const desired = await toDesired(context, source, target, expiryOf);
   const present = await readTarget(context, desired, prune);
-  checkOverwrites(planWrites(desired, present, true), overwrite);
+  const all = planWrites(desired, present, true);
+  checkOverwrites(all, overwrite);
   // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
   // source key is deleted.
-  const writes = planWrites(desired, present, isRename);
+  const writes = isRename ? all : planWrites(desired, present);
   const { changes, risks } = await planRemovals(context, desired, present, options);
   return {
     changes: [...writes, ...changes],

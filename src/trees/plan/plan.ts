@@ -44,7 +44,7 @@ export interface Desired {
   readonly lists: ReadonlySet<string>;
 }
 
-/** Plans a write of each desired key that differs, or else of all with `rewrites`, sorted by key bytes. */
+/** Plans a write of each desired key that differs, or with `rewrites` of every one, sorted by key bytes. */
 export function planWrites(
   { values, types, expiries }: Desired,
   current: ReadonlyMap<string, Item>,

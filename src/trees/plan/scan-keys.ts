@@ -1,7 +1,7 @@
 import type { KeyRange, RestrictionListener } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
-import { sortsBefore } from '../../shared/keys/byte-string.ts';
+import { byteStringOfText, sortsBefore } from '../../shared/keys/byte-string.ts';
 import type { TreeContext } from '../context.ts';
 
 const limits = {
@@ -52,7 +52,10 @@ async function scanSpans(
   spans: readonly Span[],
   restriction?: RestrictionListener,
 ): Promise<string[]> {
-  const pending = spans.toSorted((a, b) => (sortsBefore(a.start, b.start) ? 1 : -1));
+  const pending = spans
+    .map((span) => ({ span, bytes: byteStringOfText(span.start) }))
+    .sort((a, b) => (a.bytes < b.bytes ? 1 : -1))
+    .map(({ span }) => span);
   const start = pending.at(-1)?.start;
   if (start === undefined) return [];
   const end = spans.reduce((max, span) => (sortsBefore(max, span.end) ? span.end : max), start);

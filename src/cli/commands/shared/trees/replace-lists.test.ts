@@ -1,3 +1,5 @@
+import * as fc from 'fast-check';
+import { load } from 'js-yaml';
 import { expect, it } from 'vitest';
 import { commandsForEachTest } from '../../../../../test/support/cli/command-cluster.ts';
 
@@ -53,6 +55,26 @@ it.each([
   expect((await cluster.run('apply - --prefix p/ --strict', { stdin })).exit).toBe(0);
   const result = await cluster.run('diff - --prefix p/ --prune', { stdin });
   expect(result).toMatchObject({ exit: 0, stderr: '' });
+});
+
+it('gives every list exactly the items of the file, or refuses without a change', async () => {
+  const { list } = fc.letrec((tie) => ({
+    node: fc.oneof({ maxDepth: 2 }, fc.constantFrom('x', '1'), tie('list'), tie('map')),
+    list: fc.array(tie('node'), { maxLength: 2 }),
+    map: fc.dictionary(fc.constantFrom('0', '1', 'a'), tie('node'), { noNullPrototype: true }),
+  }));
+  const apply = (u: unknown, flags: string) =>
+    cluster.run(`apply - --prefix p/ -y${flags}`, { stdin: JSON.stringify({ u }) });
+  const exported = async () => load((await cluster.run('export p/ -o yaml')).stdout);
+  const property = fc.asyncProperty(list, list, async (before, after) => {
+    await apply(before, ' --prune');
+    if ((await apply(after, '')).exit !== 0) {
+      expect(await exported()).toEqual({ u: before });
+      await apply(after, ' --replace-lists');
+    }
+    expect(await exported()).toEqual({ u: after });
+  });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 it('sets one item by its path without a flag', async () => {
