@@ -29,7 +29,7 @@ export function isEqual(left: unknown, right: unknown): boolean {
   if (Array.isArray(a) && Array.isArray(b))
     return a.length === b.length && a.every((item, index) => isEqual(item, b[index]));
   if (left instanceof ExactNumber || right instanceof ExactNumber)
-    return compare(left, right) === 0;
+    return isNumeric(left) && isNumeric(right) && compare(left, right) === 0;
   const [x, y] = [Keyword.meaningOf(left), Keyword.meaningOf(right)];
   return x === y || spells(x, y) || spells(y, x);
 }

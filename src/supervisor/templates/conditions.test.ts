@@ -117,6 +117,13 @@ describe('types', async () => {
     'filled/__proto__/a/': ['', 'list'],
   };
 
+  it('takes a whole float as a number', async () => {
+    const floats: Values = { 'f/0': ['2.0', 'literal'], 'f/1': ['2.0', 'literal'] };
+    const test = ifElse('data.f[0] == 2 and data.f[0] == "2.0" and data.f[0] != "10s"');
+    const text = `{{ data.f | uniq | json }} {{ data.f[0] }} {{ data.f[0] | times: 2 }} ${test}`;
+    expect(await render(text, floats)).toBe('[2.0] 2.0 4 y');
+  });
+
   it('gives the document to json', async () => {
     expect(JSON.parse(await render('{{ data | json }}', values))).toEqual({
       pin: '482913',

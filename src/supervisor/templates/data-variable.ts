@@ -3,6 +3,7 @@ import { listLength } from '../../shared/keys/lists.ts';
 import { isMarker } from '../../shared/keys/value-type.ts';
 import { parseScalar, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
 import { type Entry, invalidKeyError } from '../keys/key-entries.ts';
+import { ExactNumber } from './json-filters.ts';
 import { decodeValue } from './text-and-bytes.ts';
 import type { ValueReader } from './value-reader.ts';
 import { WrappedValue } from './wrap-liquid.ts';
@@ -62,21 +63,21 @@ function createNode(
   depth: number,
   reader: ValueReader,
 ): unknown {
-  if (entry && below.every((leaf) => isMarker(leaf.entry))) return createScalar(entry);
+  if (entry && below.every((leaf) => isMarker(leaf.entry))) return createScalar(entry, reader);
   const collection = createCollection(below, depth, reader);
   if (Object.keys(collection).length === 0) emptyCollections.add(collection);
   // If a folder also exists as a key with an empty value, ignore that key as a placeholder, as `mokv export` does.
   return entry?.value.length ? new ValueAndFolder(entry.key, collection) : collection;
 }
 
-/** There is one instance per spelling and type, because `uniq` and `group_by` compare by identity. */
-const keywords = new Map<string, Keyword>();
-
-function createScalar(entry: Entry): unknown {
+function createScalar(entry: Entry, { wrapped }: ValueReader): unknown {
   const text = decodeValue(entry);
+  // 1.0 is how a whole number is written as a float, so unlike 1.10 it is a number in `json`.
+  if (entry.valueType === 'literal' && /^-?(0|[1-9]\d{0,14})\.0$/.test(text))
+    return wrapped.getOrInsertComputed(text, () => new ExactNumber(text));
   const value = parseScalar(text, entry.valueType);
   if (`${value}` === text && text !== 'false') return value;
-  return keywords.getOrInsertComputed(`${typeof value} ${text}`, () => new Keyword(text, value));
+  return wrapped.getOrInsertComputed(`${typeof value} ${text}`, () => new Keyword(text, value));
 }
 
 /**

@@ -32,7 +32,7 @@ function significantDigits(text: string): string | undefined {
   return /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0];
 }
 
-/** A JSON number too precise for a double. It prints as its source text. */
+/** A number that a double would spell differently. It prints as its source text. */
 export class ExactNumber extends WrappedValue {
   readonly #text: string;
 

@@ -9,6 +9,8 @@ import { wrapFilters } from './wrap-liquid.ts';
 export class ValueReader {
   /** The key behind the value that the template is working on, if any. */
   currentKey: string | undefined;
+  /** One instance per spelling and type, because `uniq` and `group_by` compare by identity. */
+  readonly wrapped = new Map<string, object>();
   readonly #budget: Budget;
   readonly #origins = new Map<unknown, string>();
 
@@ -24,7 +26,11 @@ export class ValueReader {
   attach(context: Context): Disposable {
     const read = context.readProperty.bind(context);
     context.readProperty = (owner, name) => this.#derive([owner], () => read(owner, name));
-    return { [Symbol.dispose]: () => this.#origins.clear() };
+    const release = (): void => {
+      this.#origins.clear();
+      this.wrapped.clear();
+    };
+    return { [Symbol.dispose]: release };
   }
 
   /** Each read counts toward the step limit, because Liquid reads all of a map's values before looping over it. */

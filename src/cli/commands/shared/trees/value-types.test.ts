@@ -63,6 +63,7 @@ describe('an independent parser reads the same from the export and the json filt
 
 it.each([
   ['0.3', 0.3],
+  ['1.0', 1],
   ['False', false],
   ['', null],
   ['"482913"', '482913'],
