@@ -39,7 +39,8 @@ export async function printPlan(
     return `${color === undefined ? line : paint[color](line)}\n`;
   };
   for (const change of changes) {
-    const values = change.action === 'update' ? [change.before.value, change.after] : [];
+    const values =
+      change.action === 'update' && !change.isTypeOnly ? [change.before.value, change.after] : [];
     if (stdout.isTTY && !values.every(isWord)) {
       await writeRaw(stdout, painted(`~ ${escapeLine(change.key)}`));
       const diff = valueDiff(values[0], values[1]).map((line) => [...plain('  '), ...line]);
@@ -120,6 +121,10 @@ export function formatSummary(plan: Plan, state: 'planned' | 'done'): string {
 }
 
 function formatValues(change: PlannedChange): string {
+  if (change.isTypeOnly) {
+    const { valueType } = change.action === 'delete' ? change.before : change;
+    return `\t(type only: ${valueType ?? 'none'})`;
+  }
   switch (change.action) {
     case 'create':
       return `\t${previewValue(change.after)}`;

@@ -131,7 +131,8 @@ describe('a typed tree', () => {
       stdout: '0 to create, 0 to update, 0 to delete, 2 unchanged\n',
       stderr: expect.stringMatching(/3 keys .* with a different type only/),
     });
-    await apply();
+    const { stdout } = await cluster.run('apply - --prefix p/', { stdin: file, isTerminal: true });
+    expect(stdout).toContain('~ p/pin\t(type only: string)');
     expect(await succeed('export p/ -o yaml')).toBe(file);
     expect(await succeed('export --prefix p/pin')).toContain('ttl_ms');
     expect((await cluster.run('diff - --prefix p/', { stdin: file })).stderr).toBe('');
