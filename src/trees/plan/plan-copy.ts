@@ -3,14 +3,14 @@ import type { Item, RestrictionListener } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
-import { findLists } from '../../shared/keys/lists.ts';
+import type { ValueType } from '../../shared/keys/value-type.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
 import { noteKeys, type TreeContext } from '../context.ts';
 import { readAllItems, withoutLeased } from '../read-items.ts';
 import { expiredKeyError } from './move-key.ts';
 import { changesValue, type Desired, type Plan, type PlannedChange, planWrites } from './plan.ts';
-import { planRemovals, type RemovalOptions } from './plan-removals.ts';
+import { inferLists, planRemovals, type RemovalOptions } from './plan-removals.ts';
 import { fitToCluster, readTarget } from './read-target.ts';
 
 const limits = {
@@ -55,24 +55,23 @@ function reportMissing({ reporter }: TreeContext, { prefix }: Tree): Restriction
   return { onRestricted: () => reporter.restricted(underPrefix(prefix), consequence) };
 }
 
-/** `expiryOf` returns when the copy of a key expires. Without it, TTLs are ignored. */
+/** `expiryOf` returns when the copy of a key expires. Without it, TTLs are ignored. The result has no lists. */
 function toDesired(
   context: TreeContext,
   source: Source,
   { prefix }: Tree,
   expiryOf?: (item: Item) => number | undefined,
 ): Promise<Desired> {
-  const copies = source.items.map((item) => {
+  const values = new Map<string, Uint8Array>();
+  const types = new Map<string, ValueType | undefined>();
+  const expiries = new Map<string, number | undefined>();
+  for (const item of source.items) {
     const key = prefix + item.key.slice(source.prefix.length);
-    return { ...item, key, expiry: expiryOf?.(item) };
-  });
-  return fitToCluster(context, {
-    prefix,
-    values: new Map(copies.map(({ key, value }) => [key, value])),
-    types: new Map(copies.map(({ key, valueType }) => [key, valueType])),
-    expiries: new Map(expiryOf && copies.map(({ key, expiry }) => [checkKey(key), expiry])),
-    lists: findLists(copies, prefix),
-  });
+    values.set(key, item.value);
+    types.set(key, item.valueType);
+    if (expiryOf) expiries.set(checkKey(key), expiryOf(item));
+  }
+  return fitToCluster(context, { prefix, values, types, expiries, lists: new Set() });
 }
 
 /** Plans the changes that would make `target` match `source`. */
@@ -130,7 +129,8 @@ export async function planCopy(
   // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
   // source key is deleted.
   const writes = isRename ? all : planWrites(desired, present);
-  const { changes, risks } = await planRemovals(context, desired, present, options);
+  const lists = prune ? desired.lists : inferLists(desired);
+  const { changes, risks } = await planRemovals(context, { ...desired, lists }, present, options);
   return {
     changes: [...writes, ...changes],
     unchanged: desired.values.size - writes.length,

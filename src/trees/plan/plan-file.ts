@@ -1,7 +1,7 @@
 import { underPrefix } from '../../client/keys/key-range.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
-import { enclosingLists, findLists } from '../../shared/keys/lists.ts';
+import { enclosingLists } from '../../shared/keys/lists.ts';
 import { isMarker } from '../../shared/keys/value-type.ts';
 import { byVariableName, variableName } from '../../shared/keys/variable-names.ts';
 import { type Risk, refusal } from '../../shared/safety-checks.ts';
@@ -11,7 +11,7 @@ import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
 import type { FileContent } from '../formats/file-content.ts';
 import { isPermanent, readItems } from '../read-items.ts';
 import { type Plan, type PlannedChange, planWrites } from './plan.ts';
-import { planRemovals, type RemovalOptions } from './plan-removals.ts';
+import { inferLists, planRemovals, type RemovalOptions } from './plan-removals.ts';
 import { fitToCluster, readTarget } from './read-target.ts';
 import { scanKeys, scanReadable } from './scan-keys.ts';
 import { checkSiblings, type SiblingOptions } from './sibling-trees.ts';
@@ -36,11 +36,8 @@ export async function planFile(
   const { reporter } = context;
   await resolveVariables(context, file);
   const hiddenRisks = await addHiddenFiles(context, file);
-  // An export has no lists of its own, so they are found as in `copy -r`.
-  if (file.expiries.size > 0 && !file.isPartial) {
-    const keys = file.values.keys().map((key) => ({ key, valueType: file.types.get(key) }));
-    for (const list of findLists(keys, file.prefix)) file.lists.add(list);
-  }
+  const isWholeExport = file.expiries.size > 0 && !file.isPartial;
+  if (isWholeExport) for (const list of inferLists(file)) file.lists.add(list);
   const desired = await fitToCluster(context, file);
   const stored = options.prune
     ? await readTarget(context, desired, true)

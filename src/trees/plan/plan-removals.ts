@@ -17,6 +17,14 @@ export interface RemovalOptions {
   readonly mergeLists?: boolean | undefined;
 }
 
+/** Finds the lists in another tree or an export, neither of which declares them. */
+export function inferLists({ prefix, values, types }: Desired): Set<string> {
+  return findLists(
+    values.keys().map((key) => ({ key, valueType: types.get(key) })),
+    prefix,
+  );
+}
+
 /**
  * Plans the deletions that go with writing `desired`. Without an option, they replace the lists, and are a risk unless
  * merging would give the same result. `stored` has the desired keys that exist or, with `prune`, the whole tree.

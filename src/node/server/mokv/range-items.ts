@@ -13,12 +13,13 @@ const tags = {
   createRevision: 0x18,
   modRevision: 0x20,
   version: 0x28,
+  valueType: 0x60,
 } as const;
 
 /**
  * Encodes the items in a Range response. The generated encoder allocates an object and a buffer per item, so it is used
- * only for items with an expiry, a value type, a truncated value, author metadata or a non-UTF-8 key. This saves over
- * half the CPU time of a 1,000-key Range.
+ * only for items with an expiry, a truncated value, author metadata or a non-UTF-8 key. This saves over half the CPU
+ * time of a 1,000-key Range.
  */
 export class RangeItems {
   readonly #keysOnly: boolean;
@@ -34,11 +35,7 @@ export class RangeItems {
 
   add(item: ItemCursor): void {
     const isPlain =
-      item.expiresAtMs === 0 &&
-      item.leaseId === 0 &&
-      item.valueType === 0 &&
-      !this.#authors &&
-      hasTextKey(item);
+      item.expiresAtMs === 0 && item.leaseId === 0 && !this.#authors && hasTextKey(item);
     if (isPlain) this.#addPlain(item);
     else
       this.#addMessage(
@@ -70,12 +67,12 @@ export class RangeItems {
   }
 
   #addPlain(item: ItemCursor): void {
-    const { createRevision, modRevision, version, start } = item;
+    const { createRevision, modRevision, version, valueType, start } = item;
     const writer = this.#writer;
     const numbers =
       3 + varintBytes(createRevision) + varintBytes(modRevision) + varintBytes(version);
     const end = this.#keysOnly ? item.keyStart + item.keyBytes : item.valueStart + item.valueBytes;
-    const bytes = end - start + numbers;
+    const bytes = end - start + numbers + (valueType === 0 ? 0 : 2);
     writer.reserve(lengthDelimitedBytes(bytes));
     writer.number(tags.items, bytes);
     // Copy the key and value fields verbatim: the store's packed item format uses the same protobuf tags.
@@ -83,6 +80,7 @@ export class RangeItems {
     writer.number(tags.createRevision, createRevision);
     writer.number(tags.modRevision, modRevision);
     writer.number(tags.version, version);
+    if (valueType !== 0) writer.number(tags.valueType, valueType);
   }
 }
 
