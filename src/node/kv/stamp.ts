@@ -79,10 +79,6 @@ export function addValueType(stamp: Stamp, valueType: number): Stamp {
   return (author + String.fromCharCode(typeByteBase + valueType)) as Stamp;
 }
 
-export function stripValueType(stamp: Stamp | undefined): Stamp | undefined {
-  return valueTypeOf(stamp) ? (stamp?.slice(0, -1) as Stamp) : stamp;
-}
-
 export function decodeAuthor(stamp: Stamp): Author {
   if (valueTypeOf(stamp)) return decodeAuthor(stamp.slice(0, -1) as Stamp);
   const marker = stamp.indexOf(changesetMarker, timeBytes);

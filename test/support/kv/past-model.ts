@@ -8,7 +8,7 @@ import { contains, type KeyRange, resolveRangeSpec } from '../../../src/node/kv/
 import { isGap } from '../../../src/node/kv/retention/retained-record.ts';
 import { retainedViewAt } from '../../../src/node/kv/retention/retained-view.ts';
 import { encodeKeys } from '../../../src/node/kv/snapshot/snapshot-writer.ts';
-import { decodeAuthor, stripValueType, valueTypeOf } from '../../../src/node/kv/stamp.ts';
+import { decodeAuthor, valueTypeOf } from '../../../src/node/kv/stamp.ts';
 import { Store } from '../../../src/node/kv/store.ts';
 import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 import { emptyState, type StoreView } from '../../../src/node/kv/store-state.ts';
@@ -94,7 +94,8 @@ export class PastModel {
     assert.deepEqual(events.stamp && decodeAuthor(events.stamp), author);
     for (const event of events) {
       const { key, item } = event;
-      if (item) assert.equal(stripValueType(item.stamp), events.stamp);
+      if (item)
+        assert.equal(valueTypeOf(item.stamp) ? item.stamp?.slice(0, -1) : item.stamp, events.stamp);
       checkValueType(command, event, at);
       if ('increment' in command) {
         const before = BigInt(`${this.#itemAt(key, revision)?.value ?? 0}`);

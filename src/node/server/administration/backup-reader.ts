@@ -73,7 +73,7 @@ export class BackupReader {
   readonly items: Summary = { ...emptySummary };
   /**
    * Whether restore batches may contain keys in their encoded backup form. For an older cluster version, each key is
-   * decoded, so that what the version lacks can be removed.
+   * decoded, so that it can be checked for what the version lacks.
    */
   hasRecords = true;
   readonly #record = new KeyRecord();

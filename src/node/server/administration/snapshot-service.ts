@@ -9,11 +9,11 @@ import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import type { StagedKey } from '../../kv/commands/command.ts';
 import { addFootprints, estimateMinFootprint, withLeases } from '../../kv/footprint.ts';
-import { decodeRetained, encodeVersion } from '../../kv/retention/retained-record.ts';
+import { decodeRetained } from '../../kv/retention/retained-record.ts';
 import { Retention } from '../../kv/retention/retention.ts';
 import { unusedRevision } from '../../kv/snapshot/raise-revisions.ts';
 import { dropStaged } from '../../kv/staged-restore.ts';
-import { stripValueType } from '../../kv/stamp.ts';
+import { valueTypeOf } from '../../kv/stamp.ts';
 import type { RestoredAccess, Subjects } from '../../kv/subjects.ts';
 import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
@@ -23,7 +23,7 @@ import type { Slices } from '../../runtime/pacer/pacer.ts';
 import type { AuditObject } from '../audit.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { ServedCall } from '../grpc/served-call.ts';
-import { type LocalNode, usableClusterVersion } from '../local-node.ts';
+import { type LocalNode, reachesVersion, usableClusterVersion } from '../local-node.ts';
 import {
   accessToRestore,
   BackupReader,
@@ -211,6 +211,8 @@ class Restore {
     // The restore depends on the current cluster ID, cluster version and revision, so wait for this node to catch up in
     // case it is a lagging follower.
     if (!dryRun || withUsers) await node.readBarrier();
+    // A new cluster is about to raise its version.
+    await reachesVersion(node, clusterVersions.valueTypes);
     this.#version = usableClusterVersion(node);
     this.#backup.hasRecords = this.#version >= clusterVersions.valueTypes;
     if (withUsers && this.#version < clusterVersions.users)
@@ -329,12 +331,16 @@ class Restore {
   async #stage(): Promise<void> {
     const batch = this.#backup.takeBatch();
     this.#checkQuota(this.#count(batch));
+    if (this.#version < clusterVersions.valueTypes && hasValueTypes(batch))
+      throw clusterVersionError(
+        "this backup's value types",
+        this.#node.status().raft.versionHolders,
+      );
     if (this.isDryRun) return;
     const keys = batch.keys.map((key) => downgradeKey(this.#version, key));
-    const kept = batch.kept.map((record) => downgradeKept(this.#version, record));
     await this.#staging;
     if (this.#hasLeaderChanged) throw interruptedError('the leader changed');
-    const stage = { type: 'stageRestore', restoreId: this.#id, ...batch, keys, kept } as const;
+    const stage = { type: 'stageRestore', restoreId: this.#id, ...batch, keys } as const;
     this.#staging = this.#step(stage).then(
       () => {
         this.#stagedTerm ??= this.#node.term;
@@ -368,18 +374,17 @@ function readSize({ shortItems, longItems, storeBytes }: mokv.v1.IBackupSize): B
 
 /** Strips the key metadata that the cluster version cannot restore. */
 function downgradeKey(clusterVersion: number, staged: StagedKey): StagedKey {
-  if (clusterVersion >= clusterVersions.valueTypes) return staged;
-  if (clusterVersion >= clusterVersions.authors)
-    return { ...staged, stamp: stripValueType(staged.stamp) };
+  if (clusterVersion >= clusterVersions.authors) return staged;
   const { stamp: _, ...withVersion } = staged;
   const { createRevision: __, version: ___, ...plain } = withVersion;
   return clusterVersion >= clusterVersions.longRun ? withVersion : plain;
 }
 
-function downgradeKept(clusterVersion: number, record: Uint8Array): Uint8Array {
-  const kept = clusterVersion < clusterVersions.valueTypes && decodeRetained(record);
-  if (!(kept && 'item' in kept)) return record;
-  return encodeVersion({ ...kept, item: { ...kept.item, stamp: stripValueType(kept.item.stamp) } });
+function hasValueTypes({ keys, kept }: ReturnType<BackupReader['takeBatch']>): boolean {
+  const versions = kept
+    .map(decodeRetained)
+    .flatMap((one) => (one && 'item' in one ? one.item : []));
+  return [...keys, ...versions].some(({ stamp }) => valueTypeOf(stamp) !== 0);
 }
 
 /** The retryable error for a restore that was interrupted before it changed the store. */

@@ -63,21 +63,32 @@ it.each([6, -1])('rejects the unknown type %d', async (valueType) => {
   expect((await call(client, kvService.set, { key, valueType })).code).toBe('INVALID_ARGUMENT');
 });
 
-it.each(versions)('restores only the types that version %d has', async (version, type) => {
+async function typedBackup() {
   const source = await serverAt(clusterVersions.current);
   source.node.apply({ type: 'setRetention', prefix: key, versions: 3, deletedMs: 1000 });
   for (const _ of [1, 2]) source.node.apply({ ...typedSet, user });
   const { response = [] } = await readAll(source.client, clusterService.saveSnapshot, {
     kept: true,
   });
-  const parts = response.slice(1).map(({ data, digest = null }) => (data ? { data } : { digest }));
+  return response.slice(1).map(({ data, digest = null }) => (data ? { data } : { digest }));
+}
 
-  const { node, client } = await serverAt(version);
+it.each([true, false])('refuses a typed backup at version 14 (dry run: %s)', async (dryRun) => {
+  const { node, client } = await serverAt(clusterVersions.sharedState);
+  node.apply({ type: 'set', key, value: Buffer.from('old') });
+  const requests = [{ start: { dryRun } }, ...(await typedBackup())];
+  const { code } = await sendAll(client, clusterService.restoreSnapshot, requests);
+  expect([code, node.get(key)?.value]).toEqual(['UNIMPLEMENTED', 'old']);
+});
+
+it('restores the types of keys and retained versions', async () => {
+  const parts = await typedBackup();
+  const { node, client } = await serverAt(clusterVersions.valueTypes);
   const { code } = await sendAll(client, clusterService.restoreSnapshot, [{ start: {} }, ...parts]);
   expect(code).toBe('OK');
   const kept = Array.from(node.view().retention.kept.in(resolveRangeSpec({})), ({ item }) => item);
   const stamps = [node.get(key), ...kept].map((item) => item?.stamp as Stamp);
-  expect(stamps.map(valueTypeOf)).toEqual([type, type]);
+  expect(stamps.map(valueTypeOf)).toEqual([1, 1]);
   expect(stamps.map(decodeAuthor)).toMatchObject([{ user }, { user }]);
 });
 
