@@ -365,7 +365,7 @@ function textsOf(entries: readonly Entry[]): string[] {
     .filter((text) => text !== '');
 }
 
-/** Numbers, hex digests and words in one case, such as `1440` and `WARN`, are no evidence even if they decode to text. */
+/** Numbers, hex digests and words in one case, such as `1440` and `WARN`, can decode to text by chance. */
 function areEncoded(texts: readonly string[]): boolean {
   const mixed = texts.filter((text) => !/^([A-Z\d]*|[a-z\d/]*)$/.test(text));
   return texts.every(isBase64) && mixed.some((text) => text.length >= 64 || looksEncoded(text));
