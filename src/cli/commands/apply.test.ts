@@ -28,6 +28,12 @@ it('prompts before deleting, and changes nothing if declined', async () => {
   expect([...cluster.store.items.keys()]).toEqual(['p/a']);
 });
 
+it('keeps an empty list from --prune, because a directory cannot have one', async () => {
+  await cluster.run('apply - --prefix p/', { stdin: '{a: 1, b: 2, allow: []}' });
+  await cluster.run(`apply ${directory} --prefix p/ --prune -y`);
+  expect((await cluster.run('export p/ -o yaml')).stdout).toBe('a: 1\nallow: []\n');
+});
+
 it('does nothing when there is nothing to do', async () => {
   cluster.setKeys({ 'p/a': '1' });
   expect(await cluster.run(['apply', directory, '--prefix', 'p/'])).toEqual({
@@ -98,7 +104,9 @@ describe.each(['.htpasswd', 'web/.ssh/keys'])('the hidden file %s', (name) => {
     cluster.setKeys({ [`p/${name}`]: 'old' });
     expect((await apply()).stderr).toMatch(/\[hidden-file\]\n.*--update-hidden/);
     expect(stored()).toEqual({ [`p/${name}`]: 'old' });
-    expect((await cluster.run(`diff ${directory} --prefix p/`)).stdout).toContain(`~ p/${name}`);
+    const diff = `diff ${directory} --prefix p/`;
+    expect(await cluster.run(diff)).toMatchObject({ exit: 2, stdout: '' });
+    expect((await cluster.run(`${diff} --update-hidden`)).stdout).toContain(`~ p/${name}`);
     await apply(' --update-hidden');
     expect(stored()).toEqual({ 'p/a': '1', [`p/${name}`]: 'new' });
   });

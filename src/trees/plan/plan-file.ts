@@ -35,7 +35,7 @@ export async function planFile(
 ): Promise<FilePlan> {
   const { reporter } = context;
   await resolveVariables(context, file);
-  const hiddenRisks = await addHiddenFiles(context, file);
+  await addHiddenFiles(context, file, options);
   const isWholeExport = file.expiries.size > 0 && !file.isPartial;
   if (isWholeExport) for (const list of inferLists(file)) file.lists.add(list);
   const desired = await fitToCluster(context, file);
@@ -44,7 +44,10 @@ export async function planFile(
     : await readItems(context, [...desired.values.keys()]);
   const written = planWrites(desired, stored);
   const removals = await planRemovals(context, desired, stored, options);
-  const changes = [...written, ...(await withoutSkipped(reporter, file, removals.changes))];
+  // A directory has no files for markers, so their absence says nothing, unless it is empty.
+  const keepsMarkers = options.prune && file.readHidden !== undefined && file.values.size > 0;
+  const deletions = removals.changes.filter(({ before }) => !(keepsMarkers && isMarker(before)));
+  const changes = [...written, ...(await withoutSkipped(reporter, file, deletions))];
   const effective = changes.filter(({ isTypeOnly }) => !isTypeOnly);
   const deleted = effective.filter(({ action }) => action === 'delete');
   await checkUpdates(reporter, file, effective);
@@ -54,7 +57,6 @@ export async function planFile(
     changes,
     unchanged: desired.values.size - written.length,
     risks: [
-      ...(options.updateHidden ? [] : hiddenRisks),
       ...checkSiblings(file.prefix, changes, options),
       ...removals.risks,
       ...(options.allowEmpty ? [] : checkEmptyInput(file, effective)),
@@ -63,10 +65,17 @@ export async function planFile(
   };
 }
 
-/** Adds the hidden files that differ from their keys. That needs consent: anyone may have created `.git/config`. */
-async function addHiddenFiles(context: TreeContext, file: FileContent): Promise<Risk[]> {
+/**
+ * Adds the hidden files that differ from their keys. Anyone may have created the key `.git/config`, so even a preview,
+ * which shows the file, needs consent.
+ */
+async function addHiddenFiles(
+  context: TreeContext,
+  file: FileContent,
+  { updateHidden }: FilePlanOptions,
+): Promise<void> {
   const { prefix, values, skipped, readHidden } = file;
-  if (readHidden === undefined) return [];
+  if (readHidden === undefined) return;
   const spans = Array.from(skipped, (start) => ({ start, end: `${start}0` }));
   const { keys } = await scanReadable(context, spans);
   const hidden = keys.filter(
@@ -77,14 +86,18 @@ async function addHiddenFiles(context: TreeContext, file: FileContent): Promise<
     if (bytes?.equals(value) === false) file.set(key.slice(prefix.length), bytes);
   }
   const changed = hidden.filter((key) => values.has(key));
-  if (changed.length === 0) return [];
+  if (updateHidden || changed.length === 0) return;
   const message = `hidden files would update ${formatKeyCount(changed)}`;
-  return [{ check: 'hidden-file', message, hint: 'add --update-hidden, or move the files away' }];
+  throw refusal({
+    check: 'hidden-file',
+    message,
+    hint: 'add --update-hidden, or move the files away',
+  });
 }
 
 /**
  * Keeps a key that appears in the file but is skipped (e.g. because its value is null), along with its subtree. The
- * exception is a skipped key inside a list, whose stored value may belong to the item previously at that index.
+ * exception is a skipped key inside a list, whose stored value may belong to another item.
  */
 async function withoutSkipped(
   reporter: Reporter,

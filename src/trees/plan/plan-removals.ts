@@ -2,10 +2,11 @@ import type { Item } from '../../client/kv-api.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { enclosingLists, findLists, numberedFolders } from '../../shared/keys/lists.ts';
 import { isMarker } from '../../shared/keys/value-type.ts';
+import type { Risk } from '../../shared/safety-checks.ts';
 import type { TreeContext } from '../context.ts';
 import { foldersOf, isFolderKey } from '../formats/empty-keys.ts';
 import { readItems } from '../read-items.ts';
-import { type Desired, type Plan, planPruning } from './plan.ts';
+import { type Desired, type PlannedDeletion, planPruning } from './plan.ts';
 import { type Span, scanReadable } from './scan-keys.ts';
 
 export interface RemovalOptions {
@@ -34,7 +35,7 @@ export async function planRemovals(
   desired: Desired,
   stored: ReadonlyMap<string, Item>,
   options: RemovalOptions,
-): Promise<Required<Omit<Plan, 'unchanged'>>> {
+): Promise<{ readonly changes: PlannedDeletion[]; readonly risks: Risk[] }> {
   const { values, lists } = desired;
   const { prune, replaceLists, mergeLists } = options;
   const extra = prune ? stored : await readExtra(context, desired, stored, options);

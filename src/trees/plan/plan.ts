@@ -23,7 +23,7 @@ export type PlannedChange = NamedKey & {
     | { readonly action: 'delete'; readonly before: Item }
   );
 
-type PlannedDeletion = Extract<PlannedChange, { readonly action: 'delete' }>;
+export type PlannedDeletion = Extract<PlannedChange, { readonly action: 'delete' }>;
 
 interface PlannedWrite {
   readonly after: Uint8Array;
