@@ -241,7 +241,14 @@ const methods = {
     },
     filterOptions,
   ),
-  follow: defineOptions({ ...contactChecks, timeoutMs: isTime, signal: isSignal }, filterOptions),
+  follow: defineOptions(
+    { ...contactChecks, timeoutMs: isTime, signal: isSignal, cacheFile: isText },
+    filterOptions,
+  ),
+  register: defineOptions({ ...callChecks, ...contactChecks, ttlMs: isMilliseconds }, [
+    ...guardOptions,
+    'leaseId',
+  ]),
   set: defineOptions({ ...setChecks, ...callChecks }, guardOptions),
   delete: defineOptions({ ...deleteChecks, ...callChecks }, guardOptions),
   touch: defineOptions({ ...keyWriteChecks, ...callChecks }, guardOptions),

@@ -1,6 +1,6 @@
 import { keysService } from '../api/services.ts';
 import { serialQueue } from '../shared/async/serial-queue.ts';
-import { MokvError } from '../shared/errors.ts';
+import { ignoreMokvError, MokvError } from '../shared/errors.ts';
 import { orFailure } from '../shared/failures.ts';
 import { isMilliseconds, isWholeNumber, knownFields } from '../shared/formats/check-fields.ts';
 import type { HostPort } from '../shared/net/host-port.ts';
@@ -62,6 +62,8 @@ import { unsupportedServerError } from './unsupported-server.ts';
 
 /** How many grants are remembered for `keepLeaseAlive`, which is normally called right after. */
 const grantsMax = 1000;
+/** How long closing waits for the cluster to revoke leases. */
+const revokeMs = 2000;
 
 export interface ClientOptions extends RoutingOptions {
   /** The client name used in request IDs. Must be unique to this client. Defaults to a random UUID. */
@@ -87,6 +89,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   /** Serializes retries of `KvView.update` per key. */
   readonly #updates = serialQueue();
   readonly #grants = new Map<number, Confirmation>();
+  readonly #ownLeases = new Map<number, () => void>();
+  #closed: Promise<void> | undefined;
 
   constructor(
     endpoints: readonly HostPort[],
@@ -317,14 +321,41 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     });
   }
 
-  /** Cancels all calls and closes all connections. */
-  close(): void {
-    this.#calls.close();
-    this.#watches.close();
+  /**
+   * Makes `close` call `onClose` and then revoke the lease, until the result is disposed.
+   * @internal
+   */
+  revokeOnClose(leaseId: number, onClose: () => void): Disposable {
+    if (this.#closed !== undefined) onClose();
+    else this.#ownLeases.set(leaseId, onClose);
+    return {
+      [Symbol.dispose]: () => {
+        if (this.#ownLeases.get(leaseId) === onClose) this.#ownLeases.delete(leaseId);
+      },
+    };
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.close();
+  /**
+   * Cancels all calls, ends this client's locks and registrations, and closes all connections. Resolves once the
+   * cluster has released them, or after 2 s if it is unreachable.
+   */
+  close(): Promise<void> {
+    this.#closed ??= this.#close();
+    return this.#closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #close(): Promise<void> {
+    const revocations = [...this.#ownLeases].map(([leaseId, onClose]) => {
+      onClose();
+      return this.revokeLease(leaseId, { timeoutMs: revokeMs }).catch(ignoreMokvError);
+    });
+    if (revocations.length > 0) await Promise.all(revocations);
+    this.#calls.close();
+    this.#watches.close();
   }
 }
 

@@ -49,7 +49,7 @@ export async function clientChaos(kills: number): Promise<ClientReport> {
     const [unaryPerSecond = 0, pipelinedPerSecond = 0] = rates;
     return { kills, ...load.report(), unaryPerSecond, pipelinedPerSecond };
   } finally {
-    client.close();
+    await client.close();
     await Promise.all(nodes.map((node) => node.end('SIGKILL')));
     await rm(home, { recursive: true });
   }
@@ -121,7 +121,7 @@ class Load {
       }
       await this.#seenUpTo(key, count);
     }
-    this.#client.close();
+    await this.#client.close();
     await this.#watching;
   }
 
@@ -234,7 +234,7 @@ async function rateOf(client: KvClient): Promise<number> {
     }
   };
   await Promise.all(Array.from({ length: settings.callers }, caller));
-  client.close();
+  await client.close();
   return Math.round((count * 1000) / settings.rateMs);
 }
 

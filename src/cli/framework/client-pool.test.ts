@@ -6,7 +6,7 @@ it('closes the least recently used client when it has too many', async () => {
   const pool = new ClientPool();
   const closed: string[] = [];
   const open = (name: string) =>
-    pool.open(name, async () => ({ close: () => void closed.push(name) }) as KvClient);
+    pool.open(name, async () => ({ close: async () => void closed.push(name) }) as KvClient);
   const usual = await open('usual');
   for (let count = 0; count < 17; count += 1) {
     await open(`other-${count}`);

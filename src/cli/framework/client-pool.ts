@@ -44,6 +44,6 @@ export class ClientPool {
     const opening = this.#clients.get(name);
     this.#clients.delete(name);
     this.expiry.untrack(name);
-    (await opening?.catch(() => undefined))?.close();
+    await (await opening?.catch(() => undefined))?.close();
   }
 }

@@ -40,7 +40,7 @@ beforeEach(async () => {
 });
 
 afterEach(() => {
-  for (const client of clients.splice(0)) client.close();
+  for (const client of clients.splice(0)) void client.close();
   server.stop();
 });
 

@@ -68,7 +68,7 @@ describe('import', () => {
     expect(await failureOf({ timeoutMs: 20 })).toBe('DEADLINE_EXCEEDED');
     expect(await failureOf({ patienceMs: 1, signal: AbortSignal.timeout(20) })).toBe('CANCELLED');
     const closed = failureOf({});
-    client.close();
+    await client.close();
     expect(await closed).toBe('CANCELLED');
   });
 

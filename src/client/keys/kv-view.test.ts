@@ -181,7 +181,7 @@ describe('a followed map', () => {
     const failures: unknown[] = [];
     const other = await client.text().follow();
     other.on('error', (error) => failures.push(error));
-    client.close();
+    await client.close();
     await context.client().set('a', '2');
     expect(failures).toEqual([]);
     expect(other.get('a')).toBe('1');

@@ -311,7 +311,7 @@ describe('a pipeline', () => {
     context.server(0).behavior = () => 'hang';
     const results = Promise.allSettled([client.set('a', bytes('1')), client.get('b')]);
     await expect.poll(() => callsOf(0).at(-1)).toBe('pipelined 2');
-    client.close();
+    await client.close();
     expect(await results).toMatchObject([
       { reason: { code: 'OUTCOME_UNKNOWN' } },
       { reason: { code: 'CANCELLED' } },

@@ -14,7 +14,7 @@ describe('concurrent writes', () => {
   });
 
   afterAll(async () => {
-    for (const client of clients) client.close();
+    for (const client of clients) await client.close();
     await server.stop();
   });
 

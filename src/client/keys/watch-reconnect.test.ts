@@ -87,7 +87,7 @@ describe('with no up-to-date server', () => {
     expect(leader.value).toMatchObject({ fencingToken: second.fencingToken });
     expect(map.get('a')).toBe('1');
     await second.release();
-    client.close();
+    await client.close();
     expect(map.isInTouch).toBe(false);
   });
 

@@ -135,7 +135,7 @@ describe('a client that was given one address', () => {
     context.cluster.leader = context.server(0);
     await context.server(0).start();
     await client.get('k');
-    client.close();
+    await client.close();
     await expect.poll(() => states.at(-1)).toBe('closed');
     expect(states).toEqual(['ready', 'leaderless', 'unreachable', 'ready', 'closed']);
   });
@@ -229,7 +229,7 @@ describe('close', () => {
     const waiting = client.get('k', { consistency: 'stale' });
     const outcome = expect(waiting).rejects.toMatchObject({ code: 'CANCELLED' });
     await expect.poll(() => context.server(0).calls.length).toBeGreaterThan(1);
-    client.close();
+    await client.close();
     await outcome;
     await expect(client.get('k')).rejects.toMatchObject({ code: 'CANCELLED' });
   });

@@ -38,7 +38,7 @@ export function clusterForEachTest(count: number): ClientCluster {
     cluster = await FakeCluster.start(home, count);
   });
   afterEach(() => {
-    for (const client of clients.splice(0)) client.close();
+    for (const client of clients.splice(0)) void client.close();
     cluster.stop();
   });
   afterAll(() => rm(home, { recursive: true }));

@@ -157,7 +157,7 @@ export class KeyCluster {
   }
 
   async end(): Promise<void> {
-    for (const client of this.#clients) client.close();
+    for (const client of this.#clients) await client.close();
     for (const { pid } of this.nodes) {
       // Resume any process that a test paused with SIGSTOP, so that it can exit.
       if (pid !== undefined) await this.resume(pid);

@@ -31,7 +31,7 @@ describe('an address reassigned to a node in another cluster', () => {
   });
 
   afterEach(async () => {
-    for (const client of clients.splice(0)) client.close();
+    for (const client of clients.splice(0)) await client.close();
     for (const node of nodes.splice(0)) await node.end('SIGKILL');
     await rm(home, { recursive: true });
   });

@@ -86,7 +86,7 @@ describe('CA rotation in an invited cluster under steady writes', () => {
 
   afterAll(async () => {
     await writer?.end();
-    client?.close();
+    await client?.close();
     await Promise.all(nodes.map((one) => one.end('SIGKILL')));
     await rm(directory, { recursive: true });
   });

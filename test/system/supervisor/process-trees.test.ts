@@ -36,7 +36,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  client.close();
+  await client.close();
   await node.end('SIGKILL');
   rmSync(node.home, { recursive: true });
 });

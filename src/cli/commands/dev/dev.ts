@@ -283,7 +283,7 @@ async function waitUntilReady(
       await delay(limits.pollMs, undefined, { signal });
     }
   } finally {
-    client.close();
+    await client.close();
   }
 }
 

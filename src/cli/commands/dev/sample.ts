@@ -77,7 +77,7 @@ export class Sample {
   /** Leaves the leases to expire, because revoking them would block without a quorum. */
   stop(): void {
     this.#stop.abort();
-    for (const client of this.#clients) client.close();
+    for (const client of this.#clients) void client.close();
   }
 
   async #connect(user: SampleUser | 'root'): Promise<KvClient> {
@@ -103,7 +103,7 @@ export class Sample {
       const averageMs = result instanceof MokvError ? limits.retryMs : pauseMs;
       await race(signal, delay(2 * averageMs * Math.random(), undefined, { ref: false }));
     }
-    client.close();
+    await client.close();
   }
 }
 

@@ -135,7 +135,7 @@ async function withOpenClient<Result>(
   } catch (error) {
     throw expiry?.explain(key, error) ?? (await withConnectionHint(error, run));
   } finally {
-    if (clients === undefined) client?.close();
+    if (clients === undefined) await client?.close();
   }
 }
 

@@ -173,9 +173,9 @@ class EmbeddedClients {
     return client;
   }
 
-  close(): void {
+  async close(): Promise<void> {
     this.#isClosed = true;
-    for (const client of this.#open) client.close();
+    await Promise.all(this.#open.map((client) => client.close()));
   }
 
   #throwIfClosed(): void {
