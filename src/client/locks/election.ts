@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import { MokvError, messageOf } from '../../shared/errors.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { checkKey, validateOptions } from '../check-arguments.ts';
 import { followRange } from '../keys/follow-range.ts';
 import { stoppable } from '../keys/stoppable.ts';
@@ -9,7 +11,7 @@ import { LockKey, type PlaceOptions } from './lock.ts';
 export interface Leadership extends AsyncDisposable {
   /** Increases with each new leader, so that other systems can reject writes from a previous leader. */
   readonly fencingToken: number;
-  /** Aborts when leadership may have been lost. The abort reason gives the cause. */
+  /** Aborts when leadership may have been lost, like a lock's `lost`. The abort reason gives the cause. */
   readonly lost: AbortSignal;
   /**
    * Updates the value that observers see. Rejects with CONDITION_FAILED or NOT_FOUND if this candidate is no longer the
@@ -42,12 +44,18 @@ export async function campaign(
     proclaim: async (next) => {
       // After a rollback, another candidate may have the same key and lease ID.
       rolledBack.throwIfAborted();
-      const { leaseId } = own;
+      const { leaseId, lost } = own;
+      if (lost.aborted) throw notLeaderError(name, lost.reason);
       await client.set(own.key, next, { leaseId, condition: { type: 'exists' } });
     },
     resign: () => own.release(),
     [Symbol.asyncDispose]: () => own.release(),
   };
+}
+
+function notLeaderError(name: string, cause: unknown): MokvError {
+  const message = `no longer the leader of ${quoted(name)}: ${messageOf(cause)}`;
+  return new MokvError('CONDITION_FAILED', message, { hint: 'campaign again', cause });
 }
 
 /**

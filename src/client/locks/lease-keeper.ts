@@ -63,7 +63,7 @@ export class LeaseKeeper implements Disposable {
     this.#keep = keep;
     this.#clock = clock;
     this.#state = new LeaseState(ttlMs, sent, role);
-    this.#rollback = onAbort(rolledBack, () => this.#lose(rolledBack?.reason));
+    this.#rollback = onAbort(rolledBack, () => this.lose(rolledBack?.reason));
     this.#advance();
   }
 
@@ -103,6 +103,19 @@ export class LeaseKeeper implements Disposable {
     this.#advance();
   }
 
+  /** Aborts `lost` if the deadline has passed, without waiting for the timer. */
+  checkDeadline(): void {
+    if (this.#state.isLost(this.#clock.now())) this.lose(this.#failure ?? notRenewedError());
+  }
+
+  /** Stops renewing and aborts `lost`, unless renewing has already stopped. */
+  lose(reason: unknown): void {
+    if (this.stopped.aborted) return;
+    this.isGoneAfterOutage ||= isRollback(reason);
+    this[Symbol.dispose]();
+    this.#loss.abort(reason);
+  }
+
   [Symbol.dispose](): void {
     clearTimeout(this.#timer);
     this.#rollback[Symbol.dispose]();
@@ -114,7 +127,7 @@ export class LeaseKeeper implements Disposable {
     while (!this.stopped.aborted) {
       const now = this.#clock.now();
       const step = this.#state.next(now);
-      if (step.type === 'lost') this.#lose(this.#failure ?? notRenewedError());
+      if (step.type === 'lost') this.lose(this.#failure ?? notRenewedError());
       else if (step.type === 'renew') void this.#renew(now, step.timeoutMs);
       else {
         this.#timer = setTimeout(() => this.#advance(), step.ms);
@@ -137,15 +150,9 @@ export class LeaseKeeper implements Disposable {
         if (this.#state.onRenewalFailed(sent, now)) this.#failure ??= error;
       } else {
         this.isGoneAfterOutage = hasCode(error, 'NOT_FOUND') && !this.#state.isInContact(now);
-        this.#lose(error);
+        this.lose(error);
       }
     }
-  }
-
-  #lose(reason: unknown): void {
-    this.isGoneAfterOutage ||= isRollback(reason);
-    this[Symbol.dispose]();
-    this.#loss.abort(reason);
   }
 }
 

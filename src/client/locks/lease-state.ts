@@ -59,18 +59,21 @@ export class LeaseState {
 
   /** Renewals do not wait for each other, so that one lost response does not cost the lease. */
   next(now: Instant): Step {
-    const endsAtMs = this.#isHolding ? this.#endsAtMs(now) : Number.POSITIVE_INFINITY;
-    if (now.steadyMs >= endsAtMs) return { type: 'lost' };
+    if (this.isLost(now)) return { type: 'lost' };
     // A jump may be a clock correction, or the end of a pause that the steady clock missed. Only the cluster can tell.
     const hasJumped = this.#hasJumped(now) && this.#inFlight < limits.inFlightMax;
     if (now.steadyMs < this.#renewAtMs && !hasJumped) {
-      const ms = Math.min(endsAtMs, this.#renewAtMs) - now.steadyMs;
+      const ms = Math.min(this.#endsAtMs(now), this.#renewAtMs) - now.steadyMs;
       return { type: 'wait', ms: Math.min(ms, limits.checkMs) };
     }
     this.#sent = now;
     this.#renewAtMs = now.steadyMs + this.#ttlMs * shares.renewAfter;
     this.#inFlight += 1;
     return { type: 'renew', timeoutMs: this.#ttlMs * shares.timeout };
+  }
+
+  isLost(now: Instant): boolean {
+    return now.steadyMs >= this.#endsAtMs(now);
   }
 
   onRenewed(sent: Instant): void {
@@ -117,6 +120,7 @@ export class LeaseState {
 
   /** Once a renewal has failed, a forward jump counts as a pause, because the cluster has not shown otherwise. */
   #endsAtMs(now: Instant): number {
+    if (!this.#isHolding) return Number.POSITIVE_INFINITY;
     const pausedMs = this.#hasFailed ? Math.max(jumpMs(this.#confirmed, now), 0) : 0;
     return this.#confirmed.steadyMs + this.#ttlMs * (1 - shares.margin) - pausedMs;
   }

@@ -16,6 +16,7 @@ it.each([
     const after = (ms: number, response: unknown) => () => within(ms).then(() => response);
     const client = {
       grantLease: after(writeMs, { id: 1, ttlMs: 1000 }),
+      revokeOnClose: () => new DisposableStack(),
       keepLease: after(writeMs, 1000),
       set: after(writeMs, { revision: 1 }),
       range: after(readMs, {

@@ -1,4 +1,4 @@
-import { LinkedAbortController } from '../../shared/async/abort.ts';
+import { LinkedAbortController, race } from '../../shared/async/abort.ts';
 import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { within } from '../../shared/async/within.ts';
 import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
@@ -35,6 +35,8 @@ export interface Place {
   readonly key: string;
   readonly leaseId: number;
   readonly keeper: LeaseKeeper;
+  /** Until this is disposed, closing the client revokes the lease. */
+  readonly revocation: Disposable;
 }
 
 /**
@@ -87,8 +89,13 @@ export class Waiter {
       client.rolledBack,
     );
     const { id } = lease.response;
-    this.#keeper = new LeaseKeeper((call) => client.keepLease(id, call), lease, 'waiter');
-    return { key: `${this.#contender.name}/${id}`, leaseId: id, keeper: this.#keeper };
+    const keeper = new LeaseKeeper((call) => client.keepLease(id, call), lease, 'waiter');
+    this.#keeper = keeper;
+    const revocation = client.revokeOnClose(id, () =>
+      keeper.lose(new MokvError('CANCELLED', 'the client was closed')),
+    );
+    void race(keeper.lost).then(() => revocation[Symbol.dispose]());
+    return { key: `${this.#contender.name}/${id}`, leaseId: id, keeper, revocation };
   }
 
   async #waitUntilFirst(place: Place, signal: AbortSignal): Promise<number> {
@@ -179,7 +186,12 @@ function findPlace(
 }
 
 /** Stops renewing and revokes the lease, which deletes the key. If that fails, the lease expires by itself. */
-export async function leave(client: KvClient, { leaseId, keeper }: Place): Promise<void> {
+export async function leave(
+  client: KvClient,
+  { leaseId, keeper, revocation }: Place,
+): Promise<void> {
+  using _ = revocation;
+  keeper.checkDeadline();
   keeper[Symbol.dispose]();
   if (keeper.lost.aborted) return;
   await client.revokeLease(leaseId, { timeoutMs: limits.releaseMs }).catch(ignoreMokvError);

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -92,6 +93,103 @@ describe('lock', () => {
     await first.release();
     await using next = await second;
     expect(next.fencingToken).toBeGreaterThan(first.fencingToken);
+  });
+});
+
+describe('after synchronous work that outlasts the TTL', () => {
+  /** Advances the monotonic clock without running a timer. */
+  function outlastTtl(): Disposable {
+    const { now } = performance;
+    performance.now = () => now.call(performance) + 60_000;
+    return { [Symbol.dispose]: () => Object.assign(performance, { now }) };
+  }
+  const overdue = expect.objectContaining({ code: 'DEADLINE_EXCEEDED' });
+
+  it.each<[string, (lost: AbortSignal) => void]>([
+    ['aborted', (lost) => expect(lost.aborted).toBe(true)],
+    ['reason', (lost) => expect(lost.reason).toEqual(overdue)],
+    ['throwIfAborted', (lost) => expect(() => lost.throwIfAborted()).toThrow(overdue)],
+  ])('reading %s aborts `lost` and the signals derived from it', async (_, read) => {
+    const { lost } = await lock(context.client(), 'l', { ttlMs: 60_000 });
+    const derived = AbortSignal.any([lost]);
+    const listener = vi.fn();
+    lost.onabort = listener;
+    lost.throwIfAborted();
+    using _clock = outlastTtl();
+    read(lost);
+    expect(derived.reason).toEqual(overdue);
+    expect(listener).toHaveBeenCalledOnce();
+  });
+
+  it.each<[string, (client: KvClient, signal: AbortSignal) => Promise<unknown>]>([
+    ['set', (client, signal) => client.set('k', 'v', { signal })],
+    ['delete', (client, signal) => client.delete('l/1', { signal })],
+    ['deleteRange', (client, signal) => client.deleteRange({ prefix: 'l/' }, { signal })],
+    [
+      'txn',
+      (client, signal) => client.txn({ success: [{ type: 'delete', key: 'l/1' }] }, { signal }),
+    ],
+    ['batch', (client, signal) => client.batch([{ type: 'delete', key: 'l/1' }], { signal })],
+    ['a timer', (_, signal) => delay(0, undefined, { signal })],
+  ])('%s does not start with `lost` as its signal', async (name, start) => {
+    const client = context.client();
+    const { lost } = await lock(client, 'l', { ttlMs: 60_000 });
+    using _clock = outlastTtl();
+    const code = name === 'a timer' ? 'ABORT_ERR' : 'CANCELLED';
+    await expect(start(client, lost)).rejects.toMatchObject({ code, cause: overdue });
+    expect((await client.range({})).entries).toMatchObject([{ key: 'l/1' }]);
+  });
+
+  it('a leader cannot proclaim', async () => {
+    const leader = await campaign(context.client(), { name: 'e', value: 'a' }, { ttlMs: 60_000 });
+    using _clock = outlastTtl();
+    await expect(leader.proclaim('b')).rejects.toMatchObject({ code: 'CONDITION_FAILED' });
+    expect([...context.cluster.store.items.values()]).toMatchObject([{ version: 1 }]);
+  });
+
+  it('`lost` tells whether the lock was released in time', async () => {
+    const early = await lock(context.client(), 'early', { ttlMs: 60_000 });
+    const late = await lock(context.client(), 'late', { ttlMs: 60_000 });
+    await early.release();
+    using _clock = outlastTtl();
+    await late.release();
+    expect([early.lost.aborted, late.lost.aborted]).toEqual([false, true]);
+  });
+});
+
+describe('closing the client', () => {
+  it('aborts `lost`, rejects waiters and revokes their leases', async () => {
+    const client = context.client();
+    const held = await lock(client, 'l');
+    const waiting = lock(client, 'l').catch((error: unknown) => error);
+    await untilWatched();
+    held.lost.onabort = () => void client.close();
+    const closed = client.close();
+    expect(held.lost.reason).toMatchObject({ code: 'CANCELLED' });
+    await closed;
+    expect(await waiting).toMatchObject({ code: 'CANCELLED' });
+    expect([...context.cluster.store.summary.leases()]).toEqual([]);
+  });
+
+  it('completes a release that is in flight', async () => {
+    const client = context.client();
+    const held = await lock(client, 'l');
+    await Promise.all([held.release(), client.close()]);
+    expect([held.lost.aborted, context.cluster.store.items.size]).toEqual([false, 0]);
+  });
+
+  it('has forgotten the locks that were released or lost', async () => {
+    const client = context.client();
+    const { lost } = await lock(client, 'lost', { ttlMs: 1000 });
+    context.cluster.store.revokeLease(1);
+    await (await lock(client, 'released')).release();
+    await expect
+      .poll(() => context.cluster.servers.flatMap(({ calls }) => calls))
+      .toContain('keepLease');
+    await expect.poll(() => lost.aborted).toBe(true);
+    using revoke = vi.spyOn(client, 'revokeLease');
+    await client.close();
+    expect(revoke).not.toHaveBeenCalled();
   });
 });
 

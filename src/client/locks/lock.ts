@@ -36,8 +36,9 @@ export interface HeldLock extends AsyncDisposable {
    */
   readonly fencingToken: number;
   /**
-   * Aborts when the lease is lost or the key is deleted, with the cause as the abort reason. Stop any work that depends
-   * on the lock when this happens.
+   * Aborts when the lease is lost, the key is deleted or the client is closed, with the cause as the abort reason. Stop
+   * any work that depends on the lock when this happens. Reading it checks the lease's deadline, so it is accurate even
+   * after synchronous work. A signal from `AbortSignal.any` makes no such check.
    */
   readonly lost: AbortSignal;
   release(): Promise<void>;
@@ -94,7 +95,7 @@ export class LockKey {
     this.leaseId = place.leaseId;
     this.revision = place.revision;
     this.#loss = new LinkedAbortController(place.keeper.lost);
-    this.lost = this.#loss.signal;
+    this.lost = checkOnRead(this.#loss.signal, () => place.keeper.checkDeadline());
     void this.#watchOwnKey();
   }
 
@@ -163,6 +164,23 @@ export class LockKey {
       }
     }
   }
+}
+
+/** Calls `check`, which may abort the signal, before each read of its state. A proxy would fail Node's brand checks. */
+function checkOnRead(signal: AbortSignal, check: () => void): AbortSignal {
+  const inherited: AbortSignal = Object.getPrototypeOf(signal);
+  const read = (name: 'aborted' | 'reason'): unknown => {
+    check();
+    return Reflect.get(inherited, name, signal);
+  };
+  const throwIfAborted = (): void => {
+    if (signal.aborted) throw signal.reason;
+  };
+  return Object.defineProperties(signal, {
+    aborted: { get: () => read('aborted'), configurable: true },
+    reason: { get: () => read('reason'), configurable: true },
+    throwIfAborted: { value: throwIfAborted, configurable: true, writable: true },
+  });
 }
 
 /** Aborts after `ms`, or never if `ms` exceeds the maximum timer delay. Returns a function that cancels the timer. */

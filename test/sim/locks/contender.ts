@@ -1,5 +1,6 @@
 import type { KvClient } from '../../../src/client/kv-client.ts';
 import { type HeldLock, lock } from '../../../src/client/locks/lock.ts';
+import { onAbort } from '../../../src/shared/async/abort.ts';
 import { within } from '../../../src/shared/async/within.ts';
 import { MokvError, messageOf } from '../../../src/shared/errors.ts';
 import { Host, type Sleep } from './host.ts';
@@ -17,11 +18,13 @@ export class Contender {
   isDone = false;
   onAcquired: () => void = () => undefined;
   readonly #world: World;
+  /** The lock, until the abort event of `lost`. The checker never reads `lost`, which would hide a late timer. */
   #held: HeldLock | undefined;
   /** Where this turn's leases start in `client.leases`. */
   #firstLease = 0;
   /** The lease that an operator revoked, or whose key was deleted. */
   #evicted: { readonly id: number; readonly atMs: number } | undefined;
+  #check: () => void = () => undefined;
   #faults = 0;
   #disturbedMs = Number.NEGATIVE_INFINITY;
   #steppedMs = Number.NEGATIVE_INFINITY;
@@ -47,7 +50,7 @@ export class Contender {
 
   /** Whether the program is running and believes that it holds the lock, without one of the manual's excuses. */
   get claimsLock(): boolean {
-    if (this.#held === undefined || this.#held.lost.aborted || this.#isEvicted) return false;
+    if (this.#held === undefined || this.#isEvicted) return false;
     if (this.#isRolledBack) return false;
     const { now } = this.#world.scheduler;
     const isChecking =
@@ -57,12 +60,13 @@ export class Contender {
 
   /** Whether the program believes that it holds the lock, although its client has had proof of a rollback. */
   get ignoresRollback(): boolean {
-    return this.#held?.lost.aborted === false && this.client.witness.isKnownLost(this.#lease ?? 0);
+    return this.#held !== undefined && this.client.witness.isKnownLost(this.#lease ?? 0);
   }
 
   start(isStopping: () => boolean, check: () => void): void {
+    this.#check = check;
     const loop = async (): Promise<void> => {
-      while (!isStopping()) await this.#takeTurn(check);
+      while (!isStopping()) await this.#takeTurn();
       this.isDone = true;
     };
     this.host.run(() => this.#world.scheduler.follow(loop()));
@@ -82,9 +86,13 @@ export class Contender {
     const end = this.disturb();
     this.host.sleep(how, ms, () => {
       const { now } = this.#world.scheduler;
-      this.#checkedAtMs = now + checkMs;
+      // A program that reads `lost` needs no time to notice, if its clocks have counted the sleep.
+      if (how !== 'freeze' && this.#world.rng.chance(0.5))
+        this.host.run(() => this.#held?.lost.aborted);
+      else this.#checkedAtMs = now + checkMs;
       if (how === 'freeze') this.#thawedMs = now;
       end();
+      this.#check();
     });
   }
 
@@ -133,19 +141,22 @@ export class Contender {
     return this.#faults === 0 && scheduler.now - this.#disturbedMs > 1.5 * ttlMs;
   }
 
-  async #takeTurn(check: () => void): Promise<void> {
+  async #takeTurn(): Promise<void> {
     const { rng, ttlMs, note, fail } = this.#world;
     await within(rng.exponential(this.#world.idleMs));
     this.#firstLease = this.client.leases.length;
     await using held = await this.#acquire();
     if (held === undefined) return;
     this.#held = held;
+    using _ = onAbort(held.lost, () => {
+      this.#held = undefined;
+    });
     this.#thawedMs = undefined;
     note(this.name, 'acquired', held.key);
     const isValid = this.#world.cluster.has(this.#lease ?? 0) && !held.lost.aborted;
     if (!isValid && !this.#isEvicted && !this.#isRolledBack)
       fail('L3', `${this.name} took the lock without a valid lease`);
-    check();
+    this.#check();
     this.onAcquired();
     await within(rng.magnitude(10, 5 * ttlMs), held.lost);
     this.#held = undefined;

@@ -4,6 +4,7 @@ const clock = 'src/shared/time/steady-clock.ts';
 const state = 'src/client/locks/lease-state.ts';
 const keeper = 'src/client/locks/lease-keeper.ts';
 const detector = 'src/client/connection/rollback-detector.ts';
+const holder = 'src/client/locks/lock.ts';
 const queue = 'src/client/locks/lock-queue.ts';
 
 const onWallClock = {
@@ -17,7 +18,7 @@ export const lockMutants = [
   {
     ...one('only a renewal limits the hold', state, {
       'if (sent.steadyMs': 'this.wasRenewed = true; if (sent.steadyMs',
-      'this.#isHolding ? ': 'this.#isHolding && this.wasRenewed ? ',
+      '(!this.#isHolding)': '(!this.#isHolding || !this.wasRenewed)',
     }),
     faults: 'partitionOnAcquire',
     breaks: 'L1',
@@ -32,6 +33,11 @@ export const lockMutants = [
   {
     ...one('suspended time is ignored', clock, { "process.platform === 'linux'": 'false' }),
     faults: 'suspend,partition',
+    breaks: 'L1',
+  },
+  {
+    ...one('only a timer notices the deadline', holder, { 'place.keeper.checkDeadline()': '0' }),
+    faults: 'pause',
     breaks: 'L1',
   },
   {

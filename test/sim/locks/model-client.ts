@@ -85,6 +85,10 @@ export class ModelClient {
     );
   }
 
+  revokeOnClose(): Disposable {
+    return new DisposableStack();
+  }
+
   async set(key: string, _value: unknown, options: CallOptions & { leaseId: number }) {
     const { leaseId } = options;
     this.#rollbacks.signalOf(leaseId).throwIfAborted();
