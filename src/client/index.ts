@@ -28,6 +28,7 @@ export type {
   RetentionLimits,
   RetentionRule,
 } from './keys/retention-client.ts';
+export type { StandardSchema } from './keys/value-codec.ts';
 export type * from './kv-api.ts';
 export type { ClientOptions, KvClient } from './kv-client.ts';
 export { campaign, type ElectedLeader, type Leadership, observe } from './locks/election.ts';

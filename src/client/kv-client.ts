@@ -2,8 +2,13 @@ import { keysService } from '../api/services.ts';
 import { serialQueue } from '../shared/async/serial-queue.ts';
 import { ignoreMokvError, MokvError } from '../shared/errors.ts';
 import { orFailure } from '../shared/failures.ts';
-import { isMilliseconds, isWholeNumber, knownFields } from '../shared/formats/check-fields.ts';
-import type { HostPort } from '../shared/net/host-port.ts';
+import {
+  isMilliseconds,
+  isWholeNumber,
+  knownFields,
+  mustBe,
+} from '../shared/formats/check-fields.ts';
+import { formatHostPort, type HostPort } from '../shared/net/host-port.ts';
 import type { PastTime } from '../shared/time/past-time.ts';
 import { unixTimeMs } from '../shared/time/unix-time.ts';
 import { AccessClient } from './administration/access-client.ts';
@@ -32,7 +37,7 @@ import { KvView } from './keys/kv-view.ts';
 import { readHistory } from './keys/read-history.ts';
 import { RetentionClient } from './keys/retention-client.ts';
 import { stoppable } from './keys/stoppable.ts';
-import { jsonCodec, textCodec } from './keys/value-codec.ts';
+import { JsonCodec, type StandardSchema, textCodec } from './keys/value-codec.ts';
 import { Watches } from './keys/watch-range.ts';
 import { Writes } from './keys/writes.ts';
 import type {
@@ -82,6 +87,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   readonly access: AccessClient;
   readonly gossip: GossipClient;
   readonly retention: RetentionClient;
+  /**
+   * The expected cluster ID, or else the endpoints. Unlike `clusterId`, it is known during an outage.
+   * @internal
+   */
+  readonly configuredCluster: string | readonly string[];
   readonly #calls: RoutedCalls;
   readonly #nodeCalls: NodeCalls;
   readonly #writes: Writes;
@@ -109,6 +119,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     this.gossip = new GossipClient(nodeCalls);
     this.cluster = new ClusterClient(nodeCalls, this.gossip);
     this.access = new AccessClient(nodeCalls);
+    this.configuredCluster = options.clusterId ?? endpoints.map(formatHostPort).sort();
   }
 
   /** The ID of the cluster that this client is pinned to. Undefined until it is known. */
@@ -135,8 +146,17 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   }
 
   /** Returns a view that reads and writes JSON values under `prefix`. Omit the prefix to include all keys. */
-  json<Value>(...prefix: [] | [prefix: string]): KvView<Value> {
-    return new KvView<Value>(this, validatePrefix(prefix), jsonCodec, this.#updates);
+  json<Value>(...prefix: [] | [prefix: string]): KvView<Value>;
+  /** Returns a JSON view that validates reads and writes with a Standard Schema, such as one from zod or valibot. */
+  json<Value, Input = Value>(
+    prefix: string,
+    schema: StandardSchema<Input, Value>,
+  ): KvView<Value, Input>;
+  json(...given: [prefix?: string, schema?: StandardSchema]): KvView<unknown> {
+    const [, schema] = given;
+    if (given.length > 1 && typeof schema?.['~standard']?.validate !== 'function')
+      throw mustBe('the schema', 'a Standard Schema', schema);
+    return new KvView(this, validatePrefix(given), new JsonCodec(schema), this.#updates);
   }
 
   /**
@@ -360,7 +380,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
 }
 
 /** Rejects an explicitly undefined prefix, which would otherwise select all keys. */
-function validatePrefix(given: readonly string[]): string {
+function validatePrefix(given: readonly [prefix?: string, ...unknown[]]): string {
   const [prefix = ''] = given;
   if (given.length > 0) checkKey(given[0]);
   return prefix;

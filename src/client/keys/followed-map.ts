@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError, throwUncaught } from '../../shared/errors.ts';
+import { orFailure } from '../../shared/failures.ts';
 import { isMarker } from '../../shared/keys/value-type.ts';
 import type { ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
 import { timeoutHint } from '../routing/call-errors.ts';
@@ -18,6 +19,12 @@ interface FollowedEvents<Value> {
   invalid: [error: MokvError];
   /** Emitted when the map stops updating, e.g. because read permission was revoked. */
   error: [error: unknown];
+}
+
+/** What views need from their client. */
+export interface ViewClient extends KeyCalls {
+  readonly clusterId: string | undefined;
+  readonly configuredCluster: string | readonly string[];
 }
 
 const limits = { timeoutMs: 30_000 } as const;
@@ -41,7 +48,7 @@ export class FollowedMap<Value>
   implements ReadonlyMap<string, Value>, AsyncDisposable
 {
   readonly #prefix: string;
-  readonly #codec: Codec<Value>;
+  readonly #codec: Codec<Value, never>;
   readonly #values = new Map<string, Value>();
   /** The mod revision of each key in `#values`. */
   readonly #revisions = new Map<string, number>();
@@ -50,7 +57,12 @@ export class FollowedMap<Value>
   #initial = new Map<string, Item>();
   #isConnected = true;
 
-  private constructor(client: KeyCalls, prefix: string, codec: Codec<Value>, signal?: AbortSignal) {
+  private constructor(
+    client: KeyCalls,
+    prefix: string,
+    codec: Codec<Value, never>,
+    signal?: AbortSignal,
+  ) {
     super();
     this.#closing = new LinkedAbortController(signal);
     this.#client = client;
@@ -62,7 +74,7 @@ export class FollowedMap<Value>
   static async start<Value>(
     client: KeyCalls,
     prefix: string,
-    codec: Codec<Value>,
+    codec: Codec<Value, never>,
     { signal, timeoutMs = limits.timeoutMs, ...listeners }: FollowOptions,
   ): Promise<FollowedMap<Value>> {
     const map = new FollowedMap(client, prefix, codec, signal);
@@ -157,13 +169,13 @@ export class FollowedMap<Value>
       },
     });
     for await (const message of messages) {
-      this.#handleMessage(message);
+      await this.#handleMessage(message);
       if (message.type === 'initialEnd') ready();
     }
   }
 
   /** Skips keys that are not valid UTF-8, because several of them could decode to the same string. */
-  #handleMessage(message: WatchMessage): void {
+  async #handleMessage(message: WatchMessage): Promise<void> {
     if (message.type === 'created') this.#initial.clear();
     else if (message.type === 'initial') {
       for (const item of message.items) if (!item.rawKey) this.#initial.set(item.key, item);
@@ -171,12 +183,12 @@ export class FollowedMap<Value>
       const items = this.#initial;
       this.#initial = new Map();
       const gone = [...this.#values.keys()].map((name) => this.#prefix + name);
-      this.#apply([
+      await this.#apply([
         ...gone.filter((key) => !items.has(key)).map((key): Change => [key, undefined]),
         ...items,
       ]);
     } else if (message.type === 'changes') {
-      this.#apply(
+      await this.#apply(
         message.events
           .filter((event) => !(event.type === 'set' ? event.item : event).rawKey)
           .map((event) =>
@@ -186,8 +198,14 @@ export class FollowedMap<Value>
     }
   }
 
-  #apply(changes: readonly Change[]): void {
-    const events = changes.flatMap(([key, item]) => this.#applyOne(key, item) ?? []);
+  async #apply(changes: readonly Change[]): Promise<void> {
+    // Decode first, so that no part of a revision is visible while an asynchronous schema runs.
+    const values: (Value | MokvError | undefined)[] = [];
+    for (const [key, item] of changes)
+      values.push(
+        item && !isMarker(item) ? await orFailure(this.#codec.decode(item.value, key)) : undefined,
+      );
+    const events = changes.flatMap((change, index) => this.#applyOne(change, values[index]) ?? []);
     for (const emit of events) {
       try {
         emit();
@@ -199,7 +217,7 @@ export class FollowedMap<Value>
   }
 
   /** Applies one change. Returns a function that emits its event, or undefined if there is nothing to emit. */
-  #applyOne(key: string, item: Item | undefined): (() => void) | undefined {
+  #applyOne([key, item]: Change, value: Value | MokvError | undefined): (() => void) | undefined {
     const name = key.slice(this.#prefix.length);
     const old = this.#values.get(name);
     if (item === undefined || isMarker(item)) {
@@ -208,18 +226,14 @@ export class FollowedMap<Value>
         ? () => this.emit('change', name, undefined, old)
         : undefined;
     }
-    try {
-      const value = this.#codec.decode(item.value, key);
-      // A reload repeats the unchanged keys, but after a rollback the same revision may hold another value.
-      if (this.#revisions.get(name) === item.modRevision && isDeepStrictEqual(value, old))
-        return undefined;
-      this.#values.set(name, value);
-      this.#revisions.set(name, item.modRevision);
-      return () => this.emit('change', name, value, old);
-    } catch (error) {
-      if (!(error instanceof MokvError)) throw error;
-      return () => this.emit('invalid', error) || process.emitWarning(error);
-    }
+    if (value instanceof MokvError)
+      return () => this.emit('invalid', value) || process.emitWarning(value);
+    // A reload repeats the unchanged keys, but after a rollback the same revision may hold another value.
+    if (this.#revisions.get(name) === item.modRevision && isDeepStrictEqual(value, old))
+      return undefined;
+    this.#values.set(name, value as Value);
+    this.#revisions.set(name, item.modRevision);
+    return () => this.emit('change', name, value, old);
   }
 }
 

@@ -47,7 +47,7 @@ describe('a view', () => {
     const json = client.json<unknown>();
     const cyclic: unknown[] = [];
     cyclic.push(cyclic);
-    for (const lost of [Promise.resolve(1), new Map([[1, 2]]), Number.NaN, 1n, cyclic]) {
+    for (const lost of [Promise.resolve(1), new Map([[1, 2]]), Number.NaN, cyclic]) {
       await expect(json.set('a', lost)).rejects.toMatchObject({ code: 'USAGE' });
     }
     await expect(json.set('a', undefined)).rejects.toMatchObject({

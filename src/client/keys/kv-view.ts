@@ -1,10 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { types } from 'node:util';
 import { backoffMs } from '../../shared/async/backoff.ts';
-import type { serialQueue } from '../../shared/async/serial-queue.ts';
+import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
 import { escapePattern } from '../../shared/keys/key-pattern.ts';
-import { isMarker } from '../../shared/keys/value-type.ts';
+import { isMarker, type ValueType } from '../../shared/keys/value-type.ts';
 import { checkKey, toValueBytes, validateOptions, validateRange } from '../check-arguments.ts';
 import { withSharedDeadline } from '../connection/call-limits.ts';
 import type {
@@ -12,14 +13,13 @@ import type {
   CallOptions,
   Condition,
   Item,
-  KeyCalls,
   NoteOptions,
   RangeOptions,
   ReadOptions,
   SetOptions,
   SetResult,
 } from '../kv-api.ts';
-import { FollowedMap, type FollowOptions } from './followed-map.ts';
+import { FollowedMap, type FollowOptions, type ViewClient } from './followed-map.ts';
 import { stoppable } from './stoppable.ts';
 import type { Codec } from './value-codec.ts';
 
@@ -42,15 +42,25 @@ export type ViewOptions = Omit<
 
 type UpdateQueue = ReturnType<typeof serialQueue>;
 
-/** A typed view of the keys under a prefix. Keys are passed and returned without the prefix. */
-export class KvView<Value> {
+/**
+ * A typed view of the keys under a prefix. Keys are passed and returned without the prefix. `Input` is the type of a
+ * value before its schema applies defaults and transforms.
+ */
+export class KvView<Value, Input = Value> {
   readonly prefix: string;
-  readonly #client: KeyCalls;
+  readonly #client: ViewClient;
   readonly #updateQueue: UpdateQueue;
-  readonly #codec: Codec<Value>;
+  readonly #codec: Codec<Value, Input>;
+  /** Keeps the writes to each key in call order, once the schema has proved to be asynchronous. */
+  #writeQueue: UpdateQueue | undefined;
 
   /** `updateQueue` serializes update retries per key, and is shared by all of a client's views. */
-  constructor(client: KeyCalls, prefix: string, codec: Codec<Value>, updateQueue: UpdateQueue) {
+  constructor(
+    client: ViewClient,
+    prefix: string,
+    codec: Codec<Value, Input>,
+    updateQueue: UpdateQueue,
+  ) {
     this.#client = client;
     this.#updateQueue = updateQueue;
     this.prefix = prefix;
@@ -63,8 +73,15 @@ export class KvView<Value> {
     return this.#decode(item);
   }
 
-  async set(key: string, value: Value, options: SetOptions<Bytes> = {}): Promise<SetResult> {
-    return this.#client.set(this.#fullKey(key), this.#codec.encode(value), options);
+  async set(key: string, value: Input, options: SetOptions<Bytes> = {}): Promise<SetResult> {
+    const fullKey = this.#fullKey(key);
+    const text = this.#codec.encode(value, fullKey);
+    if (!types.isPromise(text))
+      return this.#inOrder(key, () => this.#client.set(fullKey, text, options));
+    this.#writeQueue ??= serialQueue();
+    // A rejection is handled when the write's turn comes.
+    text.catch(() => undefined);
+    return this.#inOrder(key, async () => this.#client.set(fullKey, await text, options));
   }
 
   /**
@@ -73,7 +90,7 @@ export class KvView<Value> {
    */
   async create(
     key: string,
-    value: Value,
+    value: Input,
     options: Omit<SetOptions, 'condition'> = {},
   ): Promise<boolean> {
     try {
@@ -90,7 +107,8 @@ export class KvView<Value> {
    * @returns false if the key did not exist.
    */
   async delete(key: string, options: CallOptions & NoteOptions = {}): Promise<boolean> {
-    return (await this.#client.delete(this.#fullKey(key), options)).deleted;
+    return (await this.#inOrder(key, () => this.#client.delete(this.#fullKey(key), options)))
+      .deleted;
   }
 
   /**
@@ -103,7 +121,7 @@ export class KvView<Value> {
     options: CallOptions & NoteOptions = {},
   ): Promise<boolean> {
     try {
-      await this.#client.touch(this.#fullKey(key), ttlMs, options);
+      await this.#inOrder(key, () => this.#client.touch(this.#fullKey(key), ttlMs, options));
       return true;
     } catch (error) {
       if (error instanceof MokvError && error.code === 'NOT_FOUND') return false;
@@ -114,7 +132,8 @@ export class KvView<Value> {
   /**
    * Atomically updates a key using compare-and-swap. `change` receives the current value (undefined if the key does not
    * exist) and returns the new value, or undefined to leave the key unchanged. It is called again if the key is
-   * modified concurrently. The TTL and lease are preserved unless the options set a new one.
+   * modified concurrently. The TTL and lease are preserved unless the options set a new one, and so are the fields
+   * that the schema strips.
    * @returns the last value returned by `change`.
    */
   async update<Next extends Value | undefined>(
@@ -126,9 +145,12 @@ export class KvView<Value> {
     const options = withSharedDeadline(given);
     const attempt = async (): Promise<{ value: Next; conflict: MokvError | undefined }> => {
       const item = await this.#client.find(this.#fullKey(key), options);
-      const value = await change(this.#decode(item));
+      const old = await this.#decode(item);
+      const stored = item && !isMarker(item) ? item.value : undefined;
+      const encode = await this.#codec.edit(old, stored, this.#fullKey(key));
+      const value = await change(old);
       if (value === undefined) return { value, conflict: undefined };
-      return { value, conflict: await this.#replace(key, item, { value, options }) };
+      return { value, conflict: await this.#replace(key, item, await encode(value), options) };
     };
     const perfDeadline = options.perfDeadline ?? performance.now() + limits.updateMs;
     for (let failures = 0; ; failures += 1) {
@@ -155,7 +177,11 @@ export class KvView<Value> {
     return FollowedMap.start(this.#client, this.prefix, this.#codec, checked);
   }
 
-  #decode(item: Item | undefined): Value | undefined {
+  #inOrder<Result>(key: string, write: () => Promise<Result>): Promise<Result> {
+    return this.#writeQueue?.(write, key) ?? write();
+  }
+
+  #decode(item: Item | undefined): Promise<Value> | undefined {
     return item && !isMarker(item) ? this.#codec.decode(item.value, item.key) : undefined;
   }
 
@@ -172,10 +198,10 @@ export class KvView<Value> {
   async #replace(
     key: string,
     old: Item | undefined,
-    next: { readonly value: Value; readonly options: UpdateOptions },
+    text: string,
+    options: UpdateOptions,
   ): Promise<MokvError | undefined> {
-    const { options } = next;
-    const bytes = toValueBytes(this.#codec.encode(next.value));
+    const bytes = toValueBytes(text);
     const keepTtl = options.ttlMs === undefined && options.leaseId === undefined;
     if (keepTtl && old && !isMarker(old) && Buffer.compare(bytes, old.value) === 0)
       return undefined;
@@ -183,7 +209,8 @@ export class KvView<Value> {
       ? { type: 'revision', revision: old.modRevision }
       : { type: 'absent' };
     try {
-      await this.#client.set(this.#fullKey(key), bytes, { ...options, keepTtl, condition });
+      const write = { valueType: keptType(old, text), ...options, keepTtl, condition };
+      await this.#client.set(this.#fullKey(key), bytes, write);
       return undefined;
     } catch (error) {
       if (isConditionFailed(error)) return error;
@@ -202,9 +229,16 @@ export class KvView<Value> {
       typeof given.match === 'string' ? escapePattern(this.prefix) + given.match : given.match;
     for await (const entry of this.#client.rangeAll(range, { ...given, match })) {
       if (entry.type !== 'item' || entry.rawKey || isMarker(entry)) continue;
-      yield [entry.key.slice(this.prefix.length), this.#codec.decode(entry.value, entry.key)];
+      yield [entry.key.slice(this.prefix.length), await this.#codec.decode(entry.value, entry.key)];
     }
   }
+}
+
+/** Returns the old item's type if it also fits the new value. A literal is a number, a boolean, a date or empty. */
+function keptType(old: Item | undefined, text: string): ValueType | undefined {
+  const isLiteral = /^(true|false|yes|no|on|off|[-+]?\.?\d[\d.:+etz-]*|)$/i.test(text);
+  if (old === undefined || isMarker(old)) return undefined;
+  return old.valueType !== 'literal' || isLiteral ? old.valueType : undefined;
 }
 
 function isConditionFailed(error: unknown): error is MokvError {

@@ -121,6 +121,11 @@ export function parseExactJson(text: string, convert: (source: string) => unknow
 /** Matches a number with an exponent or more than 15 digits, which is all that a double preserves. */
 const longNumber = /(?:^|[:,[])\s*-?(?:[\d.]{16}|[\d.]+e)/i;
 
+/** Returns undefined for zero. */
+export function significantDigits(text: string): string | undefined {
+  return /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0];
+}
+
 export function isJson(text: string): boolean {
   return tryParseJson(text) !== undefined;
 }

@@ -1,6 +1,6 @@
 import type { Liquid } from 'liquidjs';
 import { MokvError } from '../../shared/errors.ts';
-import { parseExactJson } from '../../shared/formats/json.ts';
+import { parseExactJson, significantDigits } from '../../shared/formats/json.ts';
 import { WrappedValue } from './wrap-liquid.ts';
 
 const integer = /^-?\d+$/;
@@ -26,10 +26,6 @@ function parseValue(text: string): unknown {
 function fitsDouble(text: string): boolean {
   if (integer.test(text)) return Number.isSafeInteger(Number(text));
   return significantDigits(`${Number(text)}`) === significantDigits(text);
-}
-
-function significantDigits(text: string): string | undefined {
-  return /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0];
 }
 
 /** A number that a double would spell differently. It prints as its source text. */
