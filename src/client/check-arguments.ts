@@ -136,6 +136,7 @@ const rangeChecks: ChecksOf<RangeOptions> = {
   valueContains: isText,
   valueBytesMax: isWholeNumber,
   authors: isBoolean,
+  predecessorOf: isWholeNumber,
 };
 const contactChecks: ChecksOf<ContactListeners> = {
   onOutOfTouch: isFunction,

@@ -210,6 +210,8 @@ export interface RangeOptions extends MatchOptions {
   readonly valueBytesMax?: number | undefined;
   /** Includes `author` in each item. */
   readonly authors?: boolean | undefined;
+  /** @internal A create revision. The node may return only the two keys that were created last up to it. */
+  readonly predecessorOf?: number | undefined;
 }
 
 export type RangeEntry =

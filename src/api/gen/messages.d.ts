@@ -1107,6 +1107,9 @@ export namespace mokv {
 
             /** RangeRequest kept */
             kept?: (boolean|null);
+
+            /** RangeRequest predecessorOf */
+            predecessorOf?: (number|null);
         }
 
         /** Represents a RangeRequest. */
@@ -1165,6 +1168,9 @@ export namespace mokv {
 
             /** RangeRequest kept. */
             kept: boolean;
+
+            /** RangeRequest predecessorOf. */
+            predecessorOf: number;
 
             /**
              * Creates a new RangeRequest instance using the specified properties.

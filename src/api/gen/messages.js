@@ -2957,6 +2957,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [softDelimiter] RangeRequest softDelimiter
              * @property {boolean|null} [authors] RangeRequest authors
              * @property {boolean|null} [kept] RangeRequest kept
+             * @property {number|null} [predecessorOf] RangeRequest predecessorOf
              */
 
             /**
@@ -3101,6 +3102,14 @@ export const mokv = $root.mokv = (() => {
              */
             RangeRequest.prototype.kept = false;
 
+            /**
+             * RangeRequest predecessorOf.
+             * @member {number} predecessorOf
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.predecessorOf = 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -3170,6 +3179,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 15, wireType 0 =*/120).bool(message.authors);
                 if (message.kept != null && $Object.hasOwnProperty.call(message, "kept"))
                     writer.uint32(/* id 16, wireType 0 =*/128).bool(message.kept);
+                if (message.predecessorOf != null && $Object.hasOwnProperty.call(message, "predecessorOf"))
+                    writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.predecessorOf);
                 return writer;
             };
 
@@ -3304,6 +3315,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.kept = reader.bool();
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 0)
+                                break;
+                            message.predecessorOf = reader.uint64();
                             continue;
                         }
                     }

@@ -118,7 +118,7 @@ export function rangeRequest(
   options: RangeOptions & { readonly countOnly?: true },
 ): mokv.v1.IRangeRequest {
   const { limit, reverse, keysOnly, countOnly, delimiter, revision, match, ignoreCase } = options;
-  const { softDelimiter, valueContains, valueBytesMax, authors, kept } = options;
+  const { softDelimiter, valueContains, valueBytesMax, authors, kept, predecessorOf } = options;
   return {
     range: rangeField(range),
     ...consistencyFields(options),
@@ -134,6 +134,7 @@ export function rangeRequest(
     ...(valueBytesMax && { valueBytesMax }),
     ...(authors && { authors }),
     ...(kept && { kept }),
+    ...(predecessorOf && { predecessorOf }),
   };
 }
 

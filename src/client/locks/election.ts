@@ -4,7 +4,7 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { checkKey, validateOptions } from '../check-arguments.ts';
 import { followRange } from '../keys/follow-range.ts';
 import { stoppable } from '../keys/stoppable.ts';
-import type { Bytes, ContactListeners, Item, WatchMessage } from '../kv-api.ts';
+import type { Bytes, ContactListeners, Item, WatchEvent, WatchMessage } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { LockKey, type PlaceOptions } from './lock.ts';
 
@@ -85,7 +85,7 @@ async function* watchLeaders(
     updateCandidates(candidates, message);
     if (message.type === 'created') isComplete = false;
     isComplete ||= message.type === 'initialEnd';
-    const leader = findOldest(candidates.values());
+    const [leader] = candidates.values();
     // After a rollback, the same revision may hold another value.
     const isKnown =
       hasYielded &&
@@ -98,22 +98,23 @@ async function* watchLeaders(
   }
 }
 
+/** Keeps the map in order of creation, once the initial items are complete. */
 function updateCandidates(candidates: Map<string, Item>, message: WatchMessage): void {
   if (message.type === 'created') candidates.clear();
   if (message.type === 'initial') {
     for (const item of message.items) candidates.set(item.key, item);
   }
-  if (message.type !== 'changes') return;
-  for (const event of message.events) {
-    if (event.type === 'set') candidates.set(event.item.key, event.item);
-    else candidates.delete(event.key);
+  if (message.type === 'initialEnd') {
+    const queue = [...candidates.values()].sort((a, b) => a.createRevision - b.createRevision);
+    candidates.clear();
+    for (const item of queue) candidates.set(item.key, item);
   }
+  if (message.type === 'changes') for (const event of message.events) applyEvent(candidates, event);
 }
 
-function findOldest(items: Iterable<Item>): Item | undefined {
-  let first: Item | undefined;
-  for (const item of items) {
-    if (first === undefined || item.createRevision < first.createRevision) first = item;
-  }
-  return first;
+function applyEvent(candidates: Map<string, Item>, event: WatchEvent): void {
+  if (event.type === 'delete') return void candidates.delete(event.key);
+  const { key, createRevision } = event.item;
+  if (candidates.get(key)?.createRevision !== createRevision) candidates.delete(key);
+  candidates.set(key, event.item);
 }

@@ -120,12 +120,13 @@ export class Waiter {
     signal: AbortSignal,
   ): Promise<number | undefined> {
     const { name, onBlocked } = this.#contender;
-    for (;;) {
+    for (let predecessorOf = created; ;) {
       const { entries, revision } = await this.#retry(signal, () =>
-        this.#client.range({ prefix: `${name}/` }, { keysOnly: true, signal }),
+        this.#client.range({ prefix: `${name}/` }, { keysOnly: true, predecessorOf, signal }),
       );
-      const { own, before } = findPlace(entries, key, created);
-      if (before === undefined) return own?.createRevision;
+      const { own, before } = findPlace(entries, key, predecessorOf);
+      predecessorOf = own?.createRevision;
+      if (before === undefined) return predecessorOf;
       onBlocked?.(before);
       const watch = { key: before.key, at: revision, signal };
       await waitUntilDeleted(this.#client, watch, this.#contact).catch((error: unknown) => {

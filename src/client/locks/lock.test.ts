@@ -30,6 +30,32 @@ describe('lock', () => {
     expect([...context.cluster.store.summary.leases()]).toEqual([]);
   });
 
+  it.each([
+    ['only its predecessor', 2, {}],
+    ['the whole queue from an older node', 13, { predecessorOf: undefined }],
+  ])('is granted in order to a waiter that reads %s', async (_, entriesMax, ignored) => {
+    const client = context.client();
+    const range = client.range.bind(client);
+    const sizes: number[] = [];
+    client.range = async (keys, options) => {
+      const result = await range(keys, { ...options, ...ignored });
+      sizes.push(result.entries.length);
+      return result;
+    };
+    const first = await lock(client, 'l');
+    const tokens: number[] = [];
+    const turns = Array.from({ length: 12 }, async () => {
+      await using held = await lock(client, 'l');
+      tokens.push(held.fencingToken);
+    });
+    await expect.poll(() => sizes.length).toBeGreaterThan(12);
+    await waiters(13);
+    await first.release();
+    await Promise.all(turns);
+    expect(tokens).toEqual(tokens.toSorted((a, b) => a - b));
+    expect(Math.max(...sizes)).toBe(entriesMax);
+  });
+
   it('stops waiting when its signal aborts, and leaves the queue', async () => {
     const client = context.client();
     await using first = await lock(client, 'l');
@@ -282,6 +308,16 @@ describe('an election', () => {
     end.abort();
     await expect(observing).rejects.toMatchObject({ code: 'CANCELLED' });
   });
+});
+
+it('observe orders the candidates that it finds by age, not by key', async () => {
+  const client = context.client();
+  for (const name of ['c', 'a', 'b', 'c']) await client.set(`e/${name}`, name);
+  await using leaders = observe(client, 'e');
+  for (const name of ['c', 'a', 'b']) {
+    expect(`${(await leaders.next()).value?.value}`).toBe(name);
+    await client.delete(`e/${name}`);
+  }
 });
 
 async function observeAll(

@@ -53,6 +53,7 @@ export interface ListOptions {
   readonly match?: string | null;
   readonly valueContains?: string | null;
   readonly ignoreCase?: boolean | null;
+  readonly predecessorOf?: number | null;
 }
 
 /** Encodes and sends list results for one API. */
@@ -83,7 +84,9 @@ export async function walk(
   options: ListOptions,
   encoder: ListEncoder,
 ): Promise<ListSummary | undefined> {
-  const { entries, isWanted, countOf } = planSearch(listing, options);
+  const { entries, isWanted, countOf } = options.predecessorOf
+    ? await planPredecessor(listing, options, options.predecessorOf)
+    : planSearch(listing, options);
   const groups = new Groups(listing.permission.range, entries, options, encoder);
   const slices = listing.pacer.slices('bulk');
   const stepsOf = ({ keyBytes, valueBytes }: ItemCursor): number =>
@@ -145,6 +148,30 @@ function planSearch({ view, permission }: Listing, options: ListOptions): Search
     countOf: (prefix) =>
       wantsAll && prefix !== undefined ? entriesIn(rangeOfPrefix(prefix)).length : 1,
   };
+}
+
+/** Selects the two readable keys that were created last, up to `revision`. Other filters apply to those two. */
+async function planPredecessor(
+  listing: Listing,
+  options: ListOptions,
+  revision: number,
+): Promise<Search> {
+  const { entries, isWanted } = planSearch(listing, options);
+  const { permission, pacer } = listing;
+  const slices = pacer.slices('bulk');
+  const item = entries.cursor();
+  let last = { position: -1, createRevision: 0 };
+  let before = last;
+  for (let position = 0; position < entries.length; position += 1) {
+    if (slices.isOver()) await slices.next();
+    const { createRevision } = item.moveTo(position);
+    if (createRevision > revision || createRevision <= before.createRevision) continue;
+    if (!(permission.allowsAll || permission.allows(item.key()))) continue;
+    before = { position, createRevision };
+    if (createRevision > last.createRevision) [before, last] = [last, before];
+  }
+  const positions = [before.position, last.position].filter((position) => position >= 0);
+  return { entries: entries.pick(positions.sort((a, b) => a - b)), isWanted, countOf: () => 1 };
 }
 
 function compileKeyFilter({
