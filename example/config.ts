@@ -11,6 +11,7 @@ await using kv = await connect();
 const stored = kv.json<Config>('config/');
 await stored.create('web', { greeting: 'hello' });
 
+// With { cacheFile: PATH }, the program can also start during an outage.
 await using config = await stored.follow();
 const greet = (name: string) => console.log(`${config.get('web')?.greeting}, ${name}`);
 greet('Ada');

@@ -2,10 +2,10 @@ import { LinkedAbortController } from '../shared/async/abort.ts';
 import { backoffMs } from '../shared/async/backoff.ts';
 import { within } from '../shared/async/within.ts';
 import { MokvError } from '../shared/errors.ts';
-import { orFailure, unreachableCodes } from '../shared/failures.ts';
+import { orFailure, unreachableCodes, wrapError } from '../shared/failures.ts';
 import { quoted } from '../shared/text/quoted.ts';
 import type { DeliveryChanges } from './delivery/delivery.ts';
-import type { Keys, Layers } from './keys/key-entries.ts';
+import { entriesFrom, type Keys, type Layers } from './keys/key-entries.ts';
 import { LostKeys } from './keys/lost-keys.ts';
 import { mergeLayers } from './keys/merge-layers.ts';
 import { WatchedKeys } from './keys/watched-keys.ts';
@@ -134,11 +134,15 @@ class Supervisor {
   }
 
   async #fromCache(failure: MokvError): Promise<Keys> {
-    const { cache } = this.#context.options;
+    const { cache, prefixes, lists } = this.#context.options;
     if (cache === undefined) throw failure;
-    const keys = await cache.load(failure);
+    const keys = await cache.load();
+    if (typeof keys === 'string') throw wrapError(failure, { hint: keys });
     this.#notes.report(`using cached keys from revision ${keys.revision}: ${failure.message}`);
-    return keys;
+    if ('lists' in keys.source) return { ...keys, sections: [] };
+    // 0.6.0 recorded no list mode, and merged by index.
+    const layers = prefixes.map((prefix) => entriesFrom(prefix, keys.entries));
+    return { ...keys, entries: mergeLayers(layers, lists), sections: [] };
   }
 
   async #verifyInitialKeys(signal: AbortSignal): Promise<void> {

@@ -1,8 +1,8 @@
 import type { Writable } from 'node:stream';
+import type { CacheFile } from '../client/keys/cache-file.ts';
 import type { ContactListeners } from '../client/kv-api.ts';
 import type { KvClient } from '../client/kv-client.ts';
 import type { Risk } from '../shared/safety-checks.ts';
-import type { CacheFile } from './delivery/cache-file.ts';
 import type { VariableOptions } from './delivery/environment-variables.ts';
 import type { TemplateFile } from './delivery/output-files.ts';
 import type { ListMode } from './keys/merge-layers.ts';

@@ -11,8 +11,8 @@ export async function* followRange(
   client: KeyCalls,
   range: KeyRange,
   options: ContactListeners & { readonly signal: AbortSignal; readonly keysOnly?: boolean },
+  contact = new ContactNotifier(options),
 ): AsyncGenerator<WatchMessage, void, void> {
-  const contact = new ContactNotifier(options);
   for (;;) {
     let hasMessages = false;
     let hasItems = false;

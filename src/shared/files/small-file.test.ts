@@ -47,10 +47,10 @@ describe('readSmallFile', () => {
       'src/node/runtime/memory/linux-limits.ts',
       'src/node/runtime/open-files.ts',
       'src/node/server/grpc/file-descriptors.ts',
+      'src/shared/files/outputs/staged-file.ts',
       'src/shared/process/process-table.ts',
       'src/shared/text/local-offset.ts',
       'src/supervisor/delivery/directory-claim.ts',
-      'src/supervisor/delivery/staged-file.ts',
     ]);
   });
 });

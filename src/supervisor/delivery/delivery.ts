@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MokvError } from '../../shared/errors.ts';
+import { replaceOutputs } from '../../shared/files/outputs/replace-outputs.ts';
 import { keepNamesHint } from '../../shared/keys/variable-names.ts';
 import { sh } from '../../shared/text/hint.ts';
 import { quoted } from '../../shared/text/quoted.ts';
@@ -16,7 +17,7 @@ import {
   type Variables,
 } from './environment-variables.ts';
 import { KeyDirectory } from './key-directory.ts';
-import { renderFiles, replaceFiles } from './output-files.ts';
+import { renderFiles } from './output-files.ts';
 import { PendingReload } from './pending-reload.ts';
 
 /** Which outputs changed since the keys were last rendered. */
@@ -78,8 +79,8 @@ export class Delivery {
         if (changed.files) this.pendingReload?.set();
       };
       if (validate === undefined || options.isValidated)
-        return commit().then(() => replaceFiles(files));
-      return replaceFiles(files, async (paths) => {
+        return commit().then(() => replaceOutputs(files));
+      return replaceOutputs(files, async (paths) => {
         await runHook(this.#launcher, validate, {
           variables,
           parameters: [...paths, ...folder],

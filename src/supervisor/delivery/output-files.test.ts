@@ -18,7 +18,8 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { asOwnerOf } from '../../../test/support/processes/unprivileged.ts';
-import { renderFiles, replaceFiles } from './output-files.ts';
+import { replaceOutputs } from '../../shared/files/outputs/replace-outputs.ts';
+import { renderFiles } from './output-files.ts';
 
 let home: string;
 
@@ -52,7 +53,7 @@ async function deliver(names: string[], { text = 'new', mode, validate }: Delive
     render: async () => Buffer.from(text),
     target: at(name),
   }));
-  await replaceFiles(await renderFiles(templates, [], mode), async (paths) => validate?.(paths));
+  await replaceOutputs(await renderFiles(templates, [], mode), async (paths) => validate?.(paths));
 }
 
 it('removes the copies that killed processes left over a day ago, and nothing else', async () => {

@@ -25,7 +25,7 @@ it.each([
   ['--prefix c/ --register c/me -- true', 'would cause a restart loop'],
   ['--prefix c/ --template ~/in', 'expected IN:OUT'],
   ['--prefix c/ --template ~/in:~/in', 'specified more than once'],
-  ['--prefix c/ --cache ~/in -- true', 'not a valid --cache file'],
+  ['--prefix c/ --cache ~/in -- true', 'not a mokv cache file'],
   ['--prefix c/ --dir ~', 'contains files not created by mokv'],
   ['--prefix c/ --dir ~/in', 'new or empty directory'],
   ['--prefix c/ --min-uptime 0 -- true', '--min-uptime requires --rolling'],

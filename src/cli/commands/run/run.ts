@@ -1,6 +1,6 @@
 import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
+import { CacheFile } from '../../../client/keys/cache-file.ts';
 import { describeRisk, type Risk } from '../../../shared/safety-checks.ts';
-import { CacheFile } from '../../../supervisor/delivery/cache-file.ts';
 import { readTemplates } from '../../../supervisor/delivery/read-templates.ts';
 import { supervise } from '../../../supervisor/supervise.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';

@@ -1,8 +1,8 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { wrapError } from '../../shared/failures.ts';
-import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
-import { sh } from '../../shared/text/hint.ts';
+import { wrapError } from '../../failures.ts';
+import { sh } from '../../text/hint.ts';
+import { errnoCodeOf, toFileError } from '../file-error.ts';
 import { type OutputFile, toWriteError } from './staged-file.ts';
 
 /**

@@ -16,13 +16,13 @@ import {
 } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { MokvError } from '../../shared/errors.ts';
-import { wrapError } from '../../shared/failures.ts';
-import { errnoCodeOf, toFileError } from '../../shared/files/file-error.ts';
-import { privateMode } from '../../shared/files/replace-files.ts';
-import type { SmallFile } from '../../shared/files/small-file.ts';
-import { sh } from '../../shared/text/hint.ts';
-import { unixTimeMs } from '../../shared/time/unix-time.ts';
+import { MokvError } from '../../errors.ts';
+import { wrapError } from '../../failures.ts';
+import { sh } from '../../text/hint.ts';
+import { unixTimeMs } from '../../time/unix-time.ts';
+import { errnoCodeOf, toFileError } from '../file-error.ts';
+import { privateMode } from '../replace-files.ts';
+import type { SmallFile } from '../small-file.ts';
 import { copyAttributes } from './file-attributes.ts';
 
 const limits = {
