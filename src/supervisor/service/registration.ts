@@ -1,19 +1,10 @@
-import type { CallOptions } from '../../client/kv-api.ts';
-import { within } from '../../shared/async/within.ts';
+import { LeasedKey, rejectPermanent } from '../../client/locks/registration.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { checkWritePermission } from '../keys/write-permission.ts';
 import { StatusReporter } from '../status-reporter.ts';
 import type { RegistrationOptions, SupervisorContext } from '../supervisor-context.ts';
-
-const limits = {
-  checksPerTtl: 3,
-  /** Maximum check interval while unregistered, so a starting or recovering program is registered promptly. */
-  unregisteredMsMax: 1000,
-  /** Timeout for revoking the lease, so an unreachable cluster doesn't block shutdown. */
-  revokeMs: 2000,
-} as const;
 
 export interface CheckFailure {
   /** A description that is identical each time the same failure occurs, used to suppress duplicate messages. */
@@ -25,13 +16,6 @@ export interface CheckFailure {
 /** Resolves with undefined if the service is healthy. */
 export type HealthCheck = (signal: AbortSignal) => Promise<CheckFailure | undefined>;
 
-interface Lease {
-  readonly id: number;
-  /** Aborted when the lease is no longer being renewed. */
-  readonly keepAlive: AbortController;
-  hasKey: boolean;
-}
-
 /** The background loop that keeps the key registered. */
 interface RegistrationLoop {
   readonly stopping: AbortController;
@@ -39,12 +23,12 @@ interface RegistrationLoop {
   readonly stopped: Promise<void>;
 }
 
-/** Maintains the registered key. Unlike a lock, the key is simply recreated if it is lost. */
+/** Keeps the key registered while the service is healthy, and reports its status. */
 export class Registration {
   readonly #context: SupervisorContext;
   readonly #options: RegistrationOptions;
   readonly #notes: StatusReporter;
-  #lease: Lease | undefined;
+  readonly #key: LeasedKey;
   #loop: RegistrationLoop | undefined;
   /** Resolves when the previous loop has removed the key. */
   #stopped: Promise<unknown> = Promise.resolve();
@@ -53,6 +37,7 @@ export class Registration {
     this.#context = context;
     this.#options = options;
     this.#notes = new StatusReporter(context.reporter);
+    this.#key = new LeasedKey(context.client, { ...options, ttlMs: context.options.ttlMs });
   }
 
   /** Throws if the user can't write the key, or if registering would overwrite a permanent key. */
@@ -62,12 +47,8 @@ export class Registration {
     const found = orFailure(client.find(key, { timeoutMs: options.timeoutMs, signal }));
     await checkWritePermission(this.#context, [key]);
     const item = await found;
-    if (item instanceof MokvError || item?.leaseId !== 0 || item.expiresAtMs) return;
-    throw new MokvError(
-      'USAGE',
-      `key ${quoted(key)} already exists and would be deleted when the program exits`,
-      { hint: 'delete the key or use a different one for --register' },
-    );
+    if (item instanceof MokvError) return;
+    rejectPermanent(item, 'delete the key or use a different one for --register');
   }
 
   /**
@@ -85,7 +66,7 @@ export class Registration {
 
   /** Removes the key. Returns true if it was registered. */
   async stop(): Promise<boolean> {
-    const wasRegistered = this.#lease !== undefined;
+    const wasRegistered = this.#key.hasLease;
     this.#loop?.stopping.abort();
     this.#stopped = this.#loop?.stopped ?? this.#stopped;
     this.#loop = undefined;
@@ -94,7 +75,6 @@ export class Registration {
   }
 
   async #runLoop(check: HealthCheck, signal: AbortSignal, onRegistered: () => void): Promise<void> {
-    const intervalMs = this.#context.options.ttlMs / limits.checksPerTtl;
     const key = quoted(this.#options.key);
     const onFailure = this.#notes.onFailure(`cannot register ${key}, retrying`, signal);
     for (let failures = 0; !signal.aborted;) {
@@ -103,69 +83,28 @@ export class Registration {
       failures = failure ? failures + 1 : 0;
       if (failure) await this.#noteFailure(failure, failures);
       else await this.#register(signal).then(onRegistered, onFailure);
-      const soonMs = Math.min(intervalMs, limits.unregisteredMsMax);
-      await within(this.#lease?.hasKey ? intervalMs : soonMs, signal);
+      await this.#key.pause(signal);
     }
-    await this.#deregister();
+    await this.#key.remove();
   }
 
   async #noteFailure({ summary, message }: CheckFailure, failures: number): Promise<void> {
     const { checkFailures } = this.#options;
     const key = quoted(this.#options.key);
-    if (this.#lease?.hasKey && failures < checkFailures) {
+    if (this.#key.isWritten && failures < checkFailures) {
       this.#notes.report(
         `health check failed (${failures} of ${checkFailures} failures before ${key} is deregistered): ${message}`,
       );
       return;
     }
     this.#notes.report(`${key} is not registered: ${message}`, undefined, summary);
-    await this.#deregister();
+    await this.#key.remove();
   }
 
   async #register(signal: AbortSignal): Promise<void> {
-    const { client, options } = this.#context;
-    const { key, value } = this.#options;
-    const call = { timeoutMs: options.timeoutMs, signal };
-    if (this.#lease === undefined || this.#lease.keepAlive.signal.aborted) {
-      const { id } = await client.grantLease(Math.round(options.ttlMs), call);
-      const keepAlive = new AbortController();
-      client.keepLeaseAlive(id, keepAlive.signal).catch(() => keepAlive.abort());
-      this.#lease = { id, keepAlive, hasKey: false };
-    }
-    const lease = this.#lease;
-    const holder = lease.hasKey ? await this.#holder(lease, call) : 0;
-    if (holder === 0) {
-      await client.set(key, value, { leaseId: lease.id, ...call });
-      lease.hasKey = true;
-    }
-    // If another instance holds the key, only report the conflict. Otherwise the two instances would keep overwriting
-    // each other, triggering a reload in every watcher each time.
-    if (holder === 0 || holder === lease.id) this.#notes.report(`${quoted(key)} is registered`);
-    else
-      this.#notes.report(
-        `another instance has registered ${quoted(key)}`,
-        'use a different key for each instance',
-      );
-  }
-
-  /**
-   * Returns the key's lease ID, or 0 if the key was deleted or overwritten. Without read permission, assumes that our
-   * lease still holds it.
-   */
-  async #holder(own: Lease, call: CallOptions): Promise<number> {
-    const found = this.#context.client.find(this.#options.key, call);
-    const item = await orFailure(found, ['PERMISSION_DENIED']);
-    return item instanceof MokvError ? own.id : (item?.leaseId ?? 0);
-  }
-
-  async #deregister(): Promise<void> {
-    const lease = this.#lease;
-    if (lease === undefined) return;
-    this.#lease = undefined;
-    // A lost lease is gone or about to expire, and after a rollback its ID may be in use again.
-    if (lease.keepAlive.signal.aborted) return;
-    lease.keepAlive.abort();
-    // If the revoke fails, the lease will still expire after its TTL.
-    await orFailure(this.#context.client.revokeLease(lease.id, { timeoutMs: limits.revokeMs }));
+    const refreshed = this.#key.refresh({ timeoutMs: this.#context.options.timeoutMs, signal });
+    const conflict = await orFailure(refreshed, ['ALREADY_EXISTS']);
+    if (conflict) this.#notes.report(conflict.message, conflict.hint);
+    else this.#notes.report(`${quoted(this.#options.key)} is registered`);
   }
 }
