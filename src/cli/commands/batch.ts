@@ -5,6 +5,7 @@ import { malformedInputError } from '../../shared/failures.ts';
 import type { InputLine } from '../../shared/files/input.ts';
 import { parseJsonRecord } from '../../shared/formats/json.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
+import { limits as sizeLimits } from '../../shared/keys/size-limits.ts';
 import { refusal } from '../../shared/safety-checks.ts';
 import { jsonText } from '../../shared/text/quoted.ts';
 import { hasBareJson, splitText } from '../../terminal/shell-words.ts';
@@ -72,6 +73,10 @@ function onClosedPipe(): never {
 const limits = {
   /** Maximum concurrent operations, matching the server's per-client limit. */
   inFlightMax: 1024,
+  /** Input and expected results of the operations that have not been printed yet. */
+  heldBytesMax: 32 * 1024 * 1024,
+  /** How much of a get's expected size remains after each smaller result. Small gets reach full speed in 3 round trips. */
+  sizeDecay: 0.96,
 } as const;
 
 /** Runs operations concurrently and prints their results in input order. */
@@ -94,8 +99,9 @@ async function runBatch(run: Run<typeof ifExistsFlag>, file: string | undefined)
           result = result.finally(() => guarded.delete(key));
           guarded.set(key, result);
         }
-        open.push(printer.print(line.number, operation, result));
-        if (open.length >= limits.inFlightMax) await open.shift();
+        open.push(printer.print(line, operation, result));
+        while (open.length >= limits.inFlightMax || printer.heldBytes >= limits.heldBytesMax)
+          await open.shift();
       }
     } finally {
       await printer.end();
@@ -154,6 +160,9 @@ function asFailure(error: unknown): OperationResult {
 class ResultPrinter {
   /** The exit code of the first operation that failed. */
   firstFailure: number | undefined;
+  heldBytes = 0;
+  /** A result's size is unknown until it arrives, so assume the largest value at first, and then follow recent ones. */
+  #expectedGetBytes: number = sizeLimits.valueBytesMax;
   readonly #run: Run;
   readonly #output: BufferedOutput;
   #printed: Promise<void> = Promise.resolve();
@@ -165,11 +174,14 @@ class ResultPrinter {
     this.#output = new BufferedOutput(run.stdout);
   }
 
-  print(line: number, operation: KeyOperation, result: Promise<OperationResult>): Promise<void> {
+  print(line: InputLine, operation: KeyOperation, result: Promise<OperationResult>): Promise<void> {
+    const bytes = line.text.length + (operation.type === 'get' ? this.#expectedGetBytes : 0);
     this.#inFlight += 1;
-    this.#printed = this.#printed.then(async () =>
-      this.#printResult(line, operation, await result),
-    );
+    this.heldBytes += bytes;
+    this.#printed = this.#printed.then(async () => {
+      await this.#printResult(line.number, operation, await result);
+      this.heldBytes -= bytes;
+    });
     // The caller awaits this promise later; without a handler, an early rejection would crash the process.
     this.#printed.catch(() => undefined);
     return this.#printed;
@@ -187,6 +199,10 @@ class ResultPrinter {
   ): Promise<void> {
     const { stdout, stderr, options } = this.#run;
     this.#inFlight -= 1;
+    if (operation.type === 'get') {
+      const decayed = Math.floor(this.#expectedGetBytes * limits.sizeDecay);
+      this.#expectedGetBytes = Math.max(decayed, result.type === 'get' ? result.value.length : 0);
+    }
     if (result.type === 'failure') {
       this.firstFailure ??= exitCodeOf(result.error.code, 'client');
       const hint = result.error.metadata.check && hintOf(result.error);
