@@ -32,9 +32,14 @@ const groups = [
   },
 ] as const;
 
-/** Builds dist/mokv.js and dist/node.js, along with their chunks in dist/chunks and dist/node. */
+/** Builds dist/mokv.js, dist/node.js and dist/node.cjs, along with their chunks in dist/chunks and dist/node. */
 export async function bundleProgram(): Promise<OutputChunk[]> {
-  const built = await Promise.all([bundleCommands('dist'), bundleEmbeddedNode(), bundleEntry()]);
+  const built = await Promise.all([
+    bundleCommands('dist'),
+    bundleEmbeddedNode('js'),
+    bundleEmbeddedNode('cjs'),
+    bundleEntry(),
+  ]);
   return built.flatMap(({ output }) => output.filter((file) => file.type === 'chunk'));
 }
 
@@ -67,7 +72,8 @@ export async function bundleCommands(dir: string): Promise<RolldownOutput> {
   });
 }
 
-async function bundleEmbeddedNode(): Promise<RolldownOutput> {
+/** Node.js can `require` the ES module, but Jest needs CommonJS, without `import()`. */
+async function bundleEmbeddedNode(extension: 'js' | 'cjs'): Promise<RolldownOutput> {
   const plugins = [withoutUnused, builtinsOnDemand];
   const bundle = await rolldown({
     ...input,
@@ -80,14 +86,17 @@ async function bundleEmbeddedNode(): Promise<RolldownOutput> {
   });
   return bundle.write({
     dir: 'dist',
-    format: 'es',
+    format: extension === 'js' ? 'es' : 'cjs',
+    strict: true,
+    dynamicImportInCjs: false,
     // Each chunk has the check, because imports run before their importer.
     intro: libraryIntro,
     // Keep line breaks when minifying. Node prints the entire source line of an uncaught error, so a single-line bundle
     // would flood the host application's output.
     minify: { mangle: { keepNames: true }, codegen: { removeWhitespace: false } },
     comments: false,
-    chunkFileNames: 'node/[name]-[hash].js',
+    entryFileNames: `[name].${extension}`,
+    chunkFileNames: `node/[name]-[hash].${extension}`,
   });
 }
 

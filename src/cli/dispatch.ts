@@ -95,5 +95,5 @@ function unknownCommand(context: CommandContext, name: string | undefined): Mokv
 /** Whether the error just reports a user interrupt, in which case it isn't printed. */
 function isInterruption(error: unknown): boolean {
   if (error instanceof MokvError) return error.code === 'CANCELLED';
-  return error instanceof Error && error.name === 'AbortError';
+  return Error.isError(error) && error.name === 'AbortError';
 }

@@ -94,7 +94,7 @@ export function hintOf(error: MokvError): Hint | undefined {
 
 /** Returns the message of a caught value, which need not be an Error. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return Error.isError(error) ? error.message : String(error);
 }
 
 /** Throws outside the current call stack, so that the error reaches `uncaughtException` or crashes the process. */

@@ -66,7 +66,7 @@ export function errorReport(
   const hint = request_id
     ? advice`run '${sh`mokv outcome ${request_id}`}' to check whether the write was applied`
     : hintOf(known);
-  const stack = debug !== undefined && error instanceof Error ? `${error.stack}\n` : '';
+  const stack = debug !== undefined && Error.isError(error) ? `${error.stack}\n` : '';
   const lines = json
     ? `${jsonText({ error: { code, exit, message, hint: hint?.toString(), request_id, check: metadata.check } })}\n`
     : formatStderrMessage(message, hint, program);

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import type { mokv } from '../../api/gen/messages.js';
 import { accessService, invitationService } from '../../api/services.ts';
 import {
@@ -224,7 +225,7 @@ export class AccessClient {
   ): Promise<mokv.v1.IssueCertificateResponse> {
     checkFields('the request', request, {
       change: (value) => (isPlainObject(value) ? undefined : 'an object'),
-      publicKey: (value) => (value instanceof Uint8Array ? undefined : 'bytes'),
+      publicKey: (value) => (types.isUint8Array(value) ? undefined : 'bytes'),
       ttlMs: isWholeNumber,
     });
     checkFields('the change', request.change, changeChecks);

@@ -46,7 +46,7 @@ function missingLevelDb(cause: unknown): MokvError {
 }
 
 function openError(path: string, error: unknown): MokvError {
-  const reason = error instanceof Error && error.cause !== undefined ? error.cause : error;
+  const reason = Error.isError(error) && error.cause !== undefined ? error.cause : error;
   const code = errnoCodeOf(reason);
   if (code === 'LEVEL_LOCKED') return inUseError(path, reason);
   const text = messageOf(reason);

@@ -114,6 +114,6 @@ async function isLocked(path: string): Promise<boolean> {
     database.exec('PRAGMA schema_version');
     return false;
   } catch (error) {
-    return error instanceof Error && 'errcode' in error && error.errcode === 5; // SQLITE_BUSY
+    return Error.isError(error) && 'errcode' in error && error.errcode === 5; // SQLITE_BUSY
   }
 }

@@ -70,7 +70,7 @@ function toSecretFileError(cause: unknown, given: string): MokvError {
 const noSuchPathCodes = ['ENOTDIR', 'ENAMETOOLONG', 'ERR_INVALID_ARG_VALUE'];
 
 export function errnoCodeOf(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string'
+  return Error.isError(error) && 'code' in error && typeof error.code === 'string'
     ? error.code
     : undefined;
 }
@@ -94,7 +94,7 @@ export function ignoreMissingFile(error: unknown): undefined {
 
 /** Returns the path of an ENOENT error in the cause chain. */
 export function missingPathOf(error: unknown): string | undefined {
-  if (!(error instanceof Error)) return undefined;
+  if (!Error.isError(error)) return undefined;
   if (errnoCodeOf(error) === 'ENOENT' && 'path' in error) return String(error.path);
   return missingPathOf(error.cause);
 }

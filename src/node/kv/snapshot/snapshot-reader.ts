@@ -108,7 +108,7 @@ export class SnapshotReader {
     try {
       this.#splitter.push(chunk);
     } catch (error) {
-      throw error instanceof RangeError
+      throw Error.isError(error) && error.name === 'RangeError'
         ? corrupt(`record ${this.#records}: ${error.message}`, error)
         : error;
     }

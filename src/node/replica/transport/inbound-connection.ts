@@ -156,7 +156,7 @@ export class InboundConnection {
   }
 
   #fail(error: unknown): void {
-    this.#failure ??= error instanceof Error ? error : new Error(String(error));
+    this.#failure ??= Error.isError(error) ? error : new Error(String(error));
     this.#socket.destroy(this.#failure);
   }
 

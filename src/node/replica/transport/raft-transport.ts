@@ -332,5 +332,5 @@ export class RaftTransport {
 
 /** Whether a peer or the network caused the error, that is, it is a MokvError or a Node.js error with a code. */
 function isConnectionError(error: unknown): boolean {
-  return error instanceof MokvError || (error instanceof Error && 'code' in error);
+  return error instanceof MokvError || (Error.isError(error) && 'code' in error);
 }

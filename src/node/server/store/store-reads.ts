@@ -104,7 +104,7 @@ export class StoreReads {
   /** Like `lookUp`, but throws NOT_FOUND if the key does not exist. */
   getCurrent(key: ByteString, reader: Reader): Found | Promise<Found> {
     const seen = this.lookUp(key, reader);
-    return seen instanceof Promise
+    return 'then' in seen
       ? seen.then((result) => requireItem(key, result))
       : requireItem(key, seen);
   }

@@ -117,7 +117,7 @@ export async function withFreePorts<Result>(
 }
 
 function takenPort(error: unknown): number | undefined {
-  if (!(error instanceof Error)) return undefined;
+  if (!Error.isError(error)) return undefined;
   const { cause } = error;
   if (errnoCodeOf(cause) !== 'EADDRINUSE') return undefined;
   return (cause as NodeJS.ErrnoException & { readonly port?: number }).port;

@@ -180,7 +180,7 @@ export class OperationExecutor {
         if (capacity !== undefined) await capacity;
         const found = read(key);
         result = {
-          get: toGetResponse(request, found instanceof Promise ? await found : found, node),
+          get: toGetResponse(request, 'then' in found ? await found : found, node),
         };
       } catch (error) {
         result = this.#failed(error);
