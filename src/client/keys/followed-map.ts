@@ -7,6 +7,7 @@ import { MokvError, throwUncaught } from '../../shared/errors.ts';
 import { orFailure, wrapError } from '../../shared/failures.ts';
 import { isMarker, type TypedKey } from '../../shared/keys/value-type.ts';
 import { timerMsMax } from '../connection/call-limits.ts';
+import { isIncompatible } from '../connection/connection-failure.ts';
 import type { ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
 import { timeoutHint } from '../routing/call-errors.ts';
 import type { ClientState } from '../routing/client-state.ts';
@@ -96,7 +97,8 @@ export class FollowedMap<Value>
     this.#contact = new ContactNotifier({
       onOutOfTouch: (reason) => {
         this.#isConnected = false;
-        if (this.#cache?.isUsable) void this.#finishLoading();
+        // A server with an untrusted certificate is a wrong cluster or a wrong setting, and not an outage.
+        if (this.#cache?.isUsable && !isIncompatible(reason)) void this.#finishLoading();
         options.onOutOfTouch?.(reason);
       },
       onInTouch: () => {
@@ -121,12 +123,9 @@ export class FollowedMap<Value>
       else if (!wasClosed) map.emit('error', error);
     });
     await within(Math.min(timeoutMs, timerMsMax), map.#loaded.promise);
-    if (map.#isLoaded) return map;
     const failure = loadTimeoutError(client.state);
-    if (map.#cache?.isUsable) {
-      map.#contact.onOutOfTouch(failure);
-      return map;
-    }
+    if (!map.#isLoaded && map.#cache?.isUsable) map.#contact.onOutOfTouch(failure);
+    if (map.#isLoaded) return map;
     void map.close();
     throw map.#cache?.hint ? wrapError(failure, { hint: map.#cache.hint }) : failure;
   }

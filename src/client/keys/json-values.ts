@@ -53,12 +53,11 @@ export function stringifyValue(given: unknown, prepare = (one: unknown): unknown
 
 /** Throws unless JSON can represent the value. Returns whether it contains a bigint. */
 function checkJson(given: unknown, path: PropertyKey[]): boolean {
+  if (isScalar(given)) return false;
   const value =
     hasToJson(given) && !isLossy(given) ? given.toJSON(String(path.at(-1) ?? '')) : given;
   if (typeof value === 'bigint') return true;
-  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return false;
-  if (Number.isFinite(value) || (value === undefined && typeof path.at(-1) === 'string'))
-    return false;
+  if (isScalar(value) || (value === undefined && typeof path.at(-1) === 'string')) return false;
   if (!isContainer(value)) throw mustBe(`the value${at(path)}`, 'JSON-serializable', value);
   let hasBigint = false;
   for (const name of Array.isArray(value) ? value.keys() : Object.keys(value)) {
@@ -67,6 +66,15 @@ function checkJson(given: unknown, path: PropertyKey[]): boolean {
     path.pop();
   }
   return hasBigint;
+}
+
+function isScalar(value: unknown): boolean {
+  return (
+    typeof value === 'string' ||
+    typeof value === 'boolean' ||
+    value === null ||
+    Number.isFinite(value)
+  );
 }
 
 /** Whether the value is one of the built-ins whose `toJSON` mangles it: a Buffer or an invalid Date. */

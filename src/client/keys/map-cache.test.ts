@@ -1,8 +1,17 @@
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import { beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
 import { CacheFile } from './cache-file.ts';
@@ -66,6 +75,15 @@ it('does not hide a wrong cluster', async () => {
   await expect(follow({}, pinned())).rejects.toMatchObject({
     metadata: { reason: 'other-cluster' },
   });
+});
+
+it('does not hide a server with an untrusted certificate', async () => {
+  await context.server(0).stopAndWait();
+  const home = await createIdentities();
+  const port = Number(context.server(0).endpoint.split(':')[1]);
+  const other = await new FakeServer({ home, port }).start();
+  onTestFinished(() => other.stopAndWait().then(() => rmSync(home, { recursive: true })));
+  await expect(follow({ timeoutMs: 2000 })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
 });
 
 it('keeps the last valid value across restarts, and saves pending changes on close', async () => {
