@@ -34,4 +34,4 @@ export type { ClientOptions, KvClient } from './kv-client.ts';
 export { campaign, type ElectedLeader, type Leadership, observe } from './locks/election.ts';
 export { type HeldLock, lock, type PlaceOptions } from './locks/lock.ts';
 export type { ClientState } from './routing/client-state.ts';
-export type { AttemptTrace } from './routing/routed-calls.ts';
+export type { AttemptTrace } from './routing/routing-options.ts';

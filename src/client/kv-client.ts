@@ -39,7 +39,6 @@ import { RetentionClient } from './keys/retention-client.ts';
 import { stoppable } from './keys/stoppable.ts';
 import { JsonCodec, type StandardSchema, textCodec } from './keys/value-codec.ts';
 import { Watches } from './keys/watch-range.ts';
-import { Writes } from './keys/writes.ts';
 import type {
   CallOptions,
   DeleteRangeResult,
@@ -62,7 +61,7 @@ import { type Confirmation, confirm, keepLeaseAlive, untilRollback } from './loc
 import { callKinds } from './routing/call-kinds.ts';
 import type { ClientState } from './routing/client-state.ts';
 import type { PinSource } from './routing/cluster-succession.ts';
-import { RoutedCalls, type RoutingOptions } from './routing/routed-calls.ts';
+import { ScheduledCalls, type SchedulingOptions } from './scheduler/scheduled-calls.ts';
 import { unsupportedServerError } from './unsupported-server.ts';
 
 /** How many grants are remembered for `keepLeaseAlive`, which is normally called right after. */
@@ -70,12 +69,7 @@ const grantsMax = 1000;
 /** How long closing waits for the cluster to revoke leases. */
 const revokeMs = 2000;
 
-export interface ClientOptions extends RoutingOptions {
-  /** The client name used in request IDs. Must be unique to this client. Defaults to a random UUID. */
-  readonly clientId?: string | undefined;
-  /** Whether concurrent operations and back-to-back writes share a stream. Defaults to true. */
-  readonly pipeline?: boolean | undefined;
-}
+export type ClientOptions = SchedulingOptions;
 
 /**
  * A client for a mokv cluster. Calls are routed to a suitable server and fail over automatically until their deadline.
@@ -92,9 +86,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
    * @internal
    */
   readonly configuredCluster: string | readonly string[];
-  readonly #calls: RoutedCalls;
+  readonly #calls: ScheduledCalls;
   readonly #nodeCalls: NodeCalls;
-  readonly #writes: Writes;
   readonly #watches: Watches;
   /** Serializes retries of `KvView.update` per key. */
   readonly #updates = serialQueue();
@@ -105,13 +98,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   constructor(
     endpoints: readonly HostPort[],
     security: ClientSecurity,
-    { clientId, pipeline = true, ...options }: ClientOptions & PinSource = {},
+    options: ClientOptions & PinSource = {},
   ) {
-    const calls = new RoutedCalls(endpoints, security, options);
-    const writes = new Writes(calls, clientId);
-    super(calls, writes, pipeline);
+    const calls = new ScheduledCalls(endpoints, security, options);
+    super(calls);
     this.#calls = calls;
-    this.#writes = writes;
     this.#watches = new Watches(this.#calls);
     this.retention = new RetentionClient(calls);
     const nodeCalls = new NodeCalls(this.#calls, endpoints);
@@ -264,7 +255,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     return clientCall({ method: 'grantLease' }, options, async (call) => {
       checkRequired('ttlMs', ttlMs, isMilliseconds);
       const { rolledBack } = this;
-      const send = () => this.#writes.unary(keysService.grantLease, { ttlMs }, call);
+      const send = () => this.#calls.write('request', keysService.grantLease, { ttlMs }, call);
       const grant = await confirm(send, rolledBack);
       const granted = grant.response;
       this.#calls.rollbacks.setLease(granted.leaseId, rolledBack);
@@ -282,7 +273,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     return clientCall({ method: 'keepLease' }, options, async (call) => {
       checkRequired('leaseId', leaseId, isWholeNumber);
       const { ttlMs } = await untilRollback(this.#calls.rollbacks.signalOf(leaseId), call, (part) =>
-        this.#calls.unary(keysService.keepLease, { leaseId }, callKinds.leaderQuery, part),
+        this.#calls.unary(keysService.keepLease, { leaseId }, callKinds.renewal, part),
       );
       return ttlMs;
     });
@@ -307,7 +298,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     return clientCall({ method: 'revokeLease' }, options, async (call) => {
       checkRequired('leaseId', leaseId, isWholeNumber);
       const response = await untilRollback(this.#calls.rollbacks.signalOf(leaseId), call, (part) =>
-        this.#writes.unary(keysService.revokeLease, { leaseId }, part),
+        this.#calls.write('lease', keysService.revokeLease, { leaseId }, part),
       );
       return toDeleteRangeResult(response);
     });
@@ -369,13 +360,14 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   }
 
   async #close(): Promise<void> {
+    this.#calls.stop();
+    this.#watches.close();
     const revocations = [...this.#ownLeases].map(([leaseId, onClose]) => {
       onClose();
       return this.revokeLease(leaseId, { timeoutMs: revokeMs }).catch(ignoreMokvError);
     });
     if (revocations.length > 0) await Promise.all(revocations);
     this.#calls.close();
-    this.#watches.close();
   }
 }
 

@@ -1,4 +1,4 @@
-import type { AttemptTrace } from '../client/routing/routed-calls.ts';
+import type { AttemptTrace } from '../client/routing/routing-options.ts';
 import type { Line, Tone } from './styled-text.ts';
 
 /** A REPL embedded in a program that owns the terminal. This is the dashboard's only interface to the CLI. */

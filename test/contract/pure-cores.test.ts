@@ -8,6 +8,7 @@ it.each([
   'node/gossip/core/**/*',
   'node/server/http2/**/*',
   'node/membership/planner',
+  'client/scheduler/core/*',
   'client/locks/lease-state',
   'client/connection/rollback-detector',
 ])('src/%s uses no async code or Math.random', (core) => {

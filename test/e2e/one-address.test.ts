@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import '../../src/grpc-js/index.ts';
 import { connect } from '../../src/client/connect.ts';
-import type { AttemptTrace } from '../../src/client/routing/routed-calls.ts';
+import type { AttemptTrace } from '../../src/client/routing/routing-options.ts';
 import { listenOn } from '../../src/shared/net/listen.ts';
 import { freePorts } from '../support/free-port.ts';
 import { until } from '../support/poll.ts';

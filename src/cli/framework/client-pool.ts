@@ -1,5 +1,5 @@
 import type { KvClient } from '../../client/kv-client.ts';
-import type { RoutingOptions } from '../../client/routing/routed-calls.ts';
+import type { RoutingOptions } from '../../client/routing/routing-options.ts';
 import type { HostPort } from '../../shared/net/host-port.ts';
 import { ExpiryWarnings } from './expiry-warnings.ts';
 

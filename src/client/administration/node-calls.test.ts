@@ -4,7 +4,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort, parseEndpoint } from '../../shared/net/host-port.ts';
 import { droppedConnection } from '../connection/connection-pool.ts';
 import { callKinds } from '../routing/call-kinds.ts';
-import { RoutedCalls } from '../routing/routed-calls.ts';
+import { ScheduledCalls } from '../scheduler/scheduled-calls.ts';
 import { NodeAddresses, NodeCalls } from './node-calls.ts';
 
 it('maps nodes to client addresses, unless several share an address', () => {
@@ -29,7 +29,7 @@ it('maps nodes to client addresses, unless several share an address', () => {
 
 it('says that the connection to a discovered node was dropped, so that callers can retry', async () => {
   const endpoints = [parseEndpoint('a:1')];
-  const routed = new RoutedCalls(endpoints, 'insecure');
+  const routed = new ScheduledCalls(endpoints, 'insecure');
   const metadata = { reason: droppedConnection } as const;
   vi.spyOn(routed, 'open').mockRejectedValue(new MokvError('UNAVAILABLE', 'gone', { metadata }));
   const calls = new NodeCalls(routed, endpoints);

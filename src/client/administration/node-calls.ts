@@ -19,8 +19,8 @@ import type { CallOptions, NodeCallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
 import { errorForCaller, toCallError, toReadError } from '../routing/call-errors.ts';
 import { type CallKind, callKinds } from '../routing/call-kinds.ts';
-import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { runWithRestarts } from '../run-with-restarts.ts';
+import type { ScheduledCalls } from '../scheduler/scheduled-calls.ts';
 
 const limits = {
   /**
@@ -49,9 +49,9 @@ interface Upload<RequestShape> {
 export class NodeCalls {
   readonly endpoints: readonly HostPort[];
   readonly addresses: NodeAddresses;
-  readonly #calls: RoutedCalls;
+  readonly #calls: ScheduledCalls;
 
-  constructor(calls: RoutedCalls, endpoints: readonly HostPort[]) {
+  constructor(calls: ScheduledCalls, endpoints: readonly HostPort[]) {
     this.#calls = calls;
     this.endpoints = endpoints;
     this.addresses = new NodeAddresses(endpoints);
@@ -80,9 +80,10 @@ export class NodeCalls {
       if (at === undefined && kind.rank)
         return await this.#describe(method, request, kind.rank, options);
       if (at === undefined) return await this.#calls.unary(method, request, kind, options);
-      const call = this.#calls.resolveLimits(options);
-      const connection = await this.#open(at, call);
-      return await connection.unary(method, request, call);
+      return await this.#calls.request('request', options, async (_, limited) => {
+        const call = this.#calls.resolveLimits(limited);
+        return (await this.#open(at, call)).unary(method, request, call);
+      });
     } catch (error) {
       failure = toCallError(error, kind.errorOf);
       throw errorForCaller(failure, options.signal);

@@ -7,7 +7,7 @@ type Source =
   /** The caller canceled the call, or its deadline expired. */
   | 'caller'
   | 'connection'
-  /** The stream was refused, so HTTP/2 guarantees that the server did not process it (RFC 9113 §8.7). */
+  /** The server did not process the request: HTTP/2 refused the stream (RFC 9113 §8.7), or a proxy cut it off. */
   | 'refusal';
 
 /** The error for a call that finished with a non-OK status. */
@@ -97,6 +97,11 @@ interface InitialHeaders {
 /** Returns an error if the initial headers do not belong to a gRPC response. */
 export function nonGrpcError(headers: InitialHeaders): FailedCall | undefined {
   const { ':status': status = 0, 'content-type': type = 'nothing' } = headers;
+  if (status === 413) {
+    const details =
+      "the request exceeds a proxy's size limit, such as nginx's client_max_body_size";
+    return new FailedCall(statusCodes.RESOURCE_EXHAUSTED, details, 'refusal');
+  }
   if (status !== 200) {
     return new FailedCall(
       httpStatusToCode(status),

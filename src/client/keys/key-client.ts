@@ -1,4 +1,3 @@
-import type { mokv } from '../../api/gen/messages.js';
 import { keysService, kvService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import {
@@ -44,8 +43,7 @@ import type {
   WriteOptions,
 } from '../kv-api.ts';
 import { callKinds, readKind } from '../routing/call-kinds.ts';
-import type { RoutedCalls } from '../routing/routed-calls.ts';
-import { runBatch } from './batch.ts';
+import type { ScheduledCalls } from '../scheduler/scheduled-calls.ts';
 import { importItems } from './import-items.ts';
 import {
   consistencyFields,
@@ -65,27 +63,15 @@ import {
   txnRequest,
   withNote,
 } from './kv-messages.ts';
-import { Pipeline } from './pipeline.ts';
-import type { KeyOperation } from './pipelined-job.ts';
 import { countRange, readAll, readRange } from './read-range.ts';
 import { stoppable } from './stoppable.ts';
-import type { Writes } from './writes.ts';
-
-// Write path: pipeline.ts decides whether to batch the write, writes.ts assigns its request ID, routing/routed-calls.ts
-// picks the server, and connection/connection.ts makes the gRPC call.
 
 /** The part of the client that reads and writes keys. */
 export class KeyClient {
-  readonly #calls: RoutedCalls;
-  readonly #writes: Writes;
-  readonly #pipeline: Pipeline;
-  readonly #isPipelined: boolean;
+  readonly #calls: ScheduledCalls;
 
-  constructor(calls: RoutedCalls, writes: Writes, isPipelined: boolean) {
+  constructor(calls: ScheduledCalls) {
     this.#calls = calls;
-    this.#writes = writes;
-    this.#pipeline = new Pipeline(calls, writes);
-    this.#isPipelined = isPipelined;
   }
 
   /** Reads a key. Reads are linearizable by default. Rejects with NOT_FOUND if the key does not exist. */
@@ -110,7 +96,7 @@ export class KeyClient {
     return keyCall('set', key, options, async (call) => {
       if (call.leaseId) this.#calls.rollbacks.signalOf(call.leaseId).throwIfAborted();
       const operation = withNote({ set: setRequest(key, value, call) }, call);
-      return toSetResult((await this.#run({ key, operation, options: call })).set ?? {});
+      return toSetResult((await this.#calls.operate(operation, call)).set ?? {});
     });
   }
 
@@ -118,7 +104,7 @@ export class KeyClient {
   delete(key: string, options: DeleteOptions<Bytes> = {}): Promise<DeleteResult> {
     return keyCall('delete', key, options, async (call) => {
       const operation = withNote({ delete: deleteRequest(key, call) }, call);
-      return toDeleteResult((await this.#run({ key, operation, options: call })).delete ?? {});
+      return toDeleteResult((await this.#calls.operate(operation, call)).delete ?? {});
     });
   }
 
@@ -127,7 +113,7 @@ export class KeyClient {
     return keyCall('touch', key, options, async (call) => {
       checkRequired('ttlMs', ttlMs, isDuration);
       const operation = withNote({ touch: touchRequest(key, ttlMs, call) }, call);
-      return toTouchResult((await this.#run({ key, operation, options: call })).touch ?? {});
+      return toTouchResult((await this.#calls.operate(operation, call)).touch ?? {});
     });
   }
 
@@ -143,7 +129,7 @@ export class KeyClient {
     return keyCall('increment', key, options, async (call) => {
       checkRequired('by', by, isAmount);
       const operation = withNote(operationMessage({ type: 'increment', key, by }), call);
-      const result = toSetResult((await this.#run({ key, operation, options: call })).set ?? {});
+      const result = toSetResult((await this.#calls.operate(operation, call)).set ?? {});
       if (result.counter !== undefined) return { ...result, counter: result.counter };
       throw new MokvError(
         'USAGE',
@@ -194,8 +180,8 @@ export class KeyClient {
       };
       const response = dryRun
         ? await this.#calls.unary(keysService.deleteRange, request, callKinds.leaderQuery, call)
-        : await this.#writes.unary(keysService.deleteRange, request, call);
-      return toDeleteRangeResult(response);
+        : (await this.#calls.operate({ deleteRange: request }, call)).deleteRange;
+      return toDeleteRangeResult(response ?? {});
     });
   }
 
@@ -214,8 +200,7 @@ export class KeyClient {
         note: call.note ?? null,
         changeset: call.changeset ?? null,
       };
-      const needsId = [request.success, request.failure].flat().some((step) => step?.increment);
-      return toTxnResult(await this.#writes.unary(keysService.txn, request, { ...call, needsId }));
+      return toTxnResult((await this.#calls.operate({ txn: request }, call)).txn ?? {});
     });
   }
 
@@ -232,9 +217,9 @@ export class KeyClient {
         const note = ('note' in operation && operation.note) || call.note;
         const changeset = ('changeset' in operation && operation.changeset) || call.changeset;
         const message = withNote(operationMessage(operation), { note, changeset });
-        return { message, requestId: requestId ?? undefined };
+        return { operation: message, requestId: requestId ?? undefined };
       });
-      const results = await runBatch(this.#calls, this.#writes, batched, call);
+      const results = await this.#calls.batch(batched, call);
       return results.map(toOperationResult);
     });
   }
@@ -263,15 +248,9 @@ export class KeyClient {
   async #get(key: string, options: ReadOptions): Promise<ItemRead> {
     const request = getRequest(key, options);
     if (isPlainRead(options)) {
-      return toItemRead((await this.#run({ key, operation: { get: request }, options })).get ?? {});
+      return toItemRead((await this.#calls.operate({ get: request }, options)).get ?? {});
     }
     return toItemRead(await this.#calls.unary(kvService.get, request, readKind(options), options));
-  }
-
-  #run(operation: KeyOperation): Promise<mokv.v1.IOperationResult> {
-    return this.#isPipelined
-      ? this.#pipeline.run(operation)
-      : this.#pipeline.runUnary(operation.operation, operation.options);
   }
 
   async *#list(options: ReadOptions): AsyncGenerator<KeyValue, void, void> {

@@ -385,12 +385,13 @@ function withFields(
   operation: mokv.v1.IOperation,
   fields: Pick<api.ISetRequest, 'requestId' | 'note' | 'changeset'>,
 ): mokv.v1.IOperation {
-  if (operation.set) return { set: { ...operation.set, ...fields } };
-  if (operation.delete) return { delete: { ...operation.delete, ...fields } };
-  if (operation.deleteRange) return { deleteRange: { ...operation.deleteRange, ...fields } };
-  if (operation.touch) return { touch: { ...operation.touch, ...fields } };
-  if (operation.increment) return { increment: { ...operation.increment, ...fields } };
-  return operation;
+  const { set, delete: deletion, deleteRange, touch, increment, txn } = operation;
+  if (set) return { ...operation, set: { ...set, ...fields } };
+  if (deletion) return { ...operation, delete: { ...deletion, ...fields } };
+  if (deleteRange) return { deleteRange: { ...deleteRange, ...fields } };
+  if (touch) return { touch: { ...touch, ...fields } };
+  if (increment) return { increment: { ...increment, ...fields } };
+  return txn ? { txn: { ...txn, ...fields } } : operation;
 }
 
 export function toWatchEvent({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchEvent {

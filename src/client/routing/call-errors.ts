@@ -3,6 +3,7 @@ import { absentMember, isDefinitiveFailure } from '../../shared/cluster/leader-e
 import { type ErrorCode, type ErrorDetails, hintOf, MokvError } from '../../shared/errors.ts';
 import { FailedCall } from '../connection/call-status.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
+import { isIncompatible } from '../connection/connection-failure.ts';
 import type { CallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
 import { explainUnsupported } from '../unsupported-server.ts';
@@ -131,6 +132,12 @@ export function canResume(error: unknown): boolean {
   const { code } = error;
   if (isWrongCluster(error)) return false;
   return code === 'UNAVAILABLE' || code === 'NO_LEADER' || code === 'NOT_LEADER';
+}
+
+/** Whether a call could not reach a working cluster. Not so if every server turned it away, as when tokens are off. */
+export function isOutage(error: unknown): error is MokvError {
+  if (!(error instanceof MokvError) || isIncompatible(error)) return false;
+  return canResume(error) || error.code === 'DEADLINE_EXCEEDED' || error.code === 'OUTCOME_UNKNOWN';
 }
 
 /** Whether the error is a definitive response from the leader, rather than a sign of an unhealthy server or cluster. */

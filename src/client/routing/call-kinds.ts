@@ -36,6 +36,8 @@ export interface CallKind {
   readonly isListing?: true;
   /** Whether the call fails once every server has been tried and none has a leader, instead of waiting for one. */
   readonly skipsElections?: true;
+  /** Set for lease renewals, which never wait behind other calls. */
+  readonly isLease?: true;
   /** Converts the failure of a call that may have been sent. */
   errorOf(error: FailedCall): MokvError;
 }
@@ -54,6 +56,7 @@ export const callKinds = {
   /** A query for any node that has a leader. */
   ledQuery: { prefers: 'any', repeat: 'always', skipsElections: true, errorOf: toReadError },
   leaderQuery: { prefers: 'leader', repeat: 'always', errorOf: toReadError },
+  renewal: { prefers: 'leader', repeat: 'always', isLease: true, errorOf: toReadError },
   /** Changes to a node or the cluster. */
   change: { prefers: 'any', repeat: 'never', errorOf: toChangeError },
   leaderChange: { prefers: 'leader', repeat: 'never', errorOf: toChangeError },

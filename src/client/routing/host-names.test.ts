@@ -7,7 +7,7 @@ import { FakeServer } from '../../../test/support/server/fake-server.ts';
 import { notLeaderError } from '../../shared/cluster/leader-errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { KvClient } from '../kv-client.ts';
-import type { AttemptTrace } from './routed-calls.ts';
+import type { AttemptTrace } from './routing-options.ts';
 import { ServerTable } from './server-table.ts';
 
 const fixture = clusterForEachTest(3);

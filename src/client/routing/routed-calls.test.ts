@@ -9,7 +9,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
 import type { KvClient } from '../kv-client.ts';
 import type { ClientState } from './client-state.ts';
-import type { AttemptTrace } from './routed-calls.ts';
+import type { AttemptTrace } from './routing-options.ts';
 
 const context = clusterForEachTest(3);
 

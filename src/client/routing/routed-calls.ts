@@ -13,7 +13,7 @@ import {
   withIdleTimeout,
   withListingTimeout,
 } from '../connection/call-limits.ts';
-import { clientHeaders, type Introduction } from '../connection/client-headers.ts';
+import { clientHeaders } from '../connection/client-headers.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import type { Connection, Wait } from '../connection/connection.ts';
 import { ConnectionPool, nameOf, targetKey } from '../connection/connection-pool.ts';
@@ -27,8 +27,8 @@ import {
   toCallError,
 } from './call-errors.ts';
 import type { CallKind } from './call-kinds.ts';
-import { type ClientState, StateTracker } from './client-state.ts';
-import { ClusterSuccession, type PinOptions, type PinSource } from './cluster-succession.ts';
+import { StateTracker } from './client-state.ts';
+import { ClusterSuccession, type PinSource } from './cluster-succession.ts';
 import {
   type FailedAttempt,
   type FailoverState,
@@ -39,6 +39,7 @@ import {
 } from './failover-state.ts';
 import { RememberedMembers } from './remembered-members.ts';
 import { Route, redirectTarget, type Step } from './route.ts';
+import type { RoutingOptions } from './routing-options.ts';
 import { ServerDiscovery } from './server-discovery.ts';
 import { ServerTable, serversInOrder } from './server-table.ts';
 import { MonitoredAttempt, StallMonitor } from './stall-monitor.ts';
@@ -51,37 +52,8 @@ const limits = {
   redial: { initialMs: 50, maxMs: 5000 },
 } as const;
 
-export interface RoutingOptions extends PinOptions, Introduction {
-  /** The address of a node embedded in this process. Calls that do not need the leader try this node first. */
-  readonly home?: HostPort | undefined;
-  /** The default timeout for calls, in milliseconds. */
-  readonly timeoutMs?: number | undefined;
-  /**
-   * Fails calls immediately if no server has ever been reached, which suits CLI tools. By default, calls retry until
-   * their deadline, because the servers may still be starting.
-   */
-  readonly failFast?: boolean | undefined;
-  /** Called with the new `state` whenever the connection state changes. */
-  readonly onState?: ((state: ClientState) => void) | undefined;
-  /** Called after every call attempt, including retries. While it is set, sequential writes do not share a stream. */
-  readonly trace?: ((attempt: AttemptTrace) => void) | undefined;
-}
-
-/** Describes one attempt to send a call to a server. */
-export interface AttemptTrace {
-  /** The gRPC method, e.g. `/api.KV/Set`. Concurrent operations share one `/mokv.v1.KV/Pipeline` call. */
-  readonly method: string;
-  readonly server: string;
-  /** The server's node ID, once it has been discovered. */
-  readonly nodeId?: string | undefined;
-  /** How long the attempt took, including the time to connect. */
-  readonly ms: number;
-  /** The attempt's error, or undefined if it succeeded. */
-  readonly failure: MokvError | undefined;
-}
-
-type NamedMethod = Pick<Method<never, never, never, never>, 'path'>;
-type Attempt<Result> = (connection: Connection, call: MonitoredCall) => Promise<Result>;
+export type NamedMethod = Pick<Method<never, never, never, never>, 'path'>;
+export type Attempt<Result> = (connection: Connection, call: MonitoredCall) => Promise<Result>;
 type MonitoredCall = CallLimits & { readonly control: MonitoredAttempt };
 
 /** A call that can fail over between servers. */
@@ -95,7 +67,7 @@ interface RoutedCall<Result> extends NamedMethod {
  * forwarded by a follower if the leader is unreachable. Calls that fail without effect are retried on other servers
  * until their deadline (docs/internals/decisions.md, "Client-side routing"). All errors are MokvErrors.
  */
-export class RoutedCalls {
+export abstract class RoutedCalls {
   readonly state: StateTracker;
   readonly #connections: ConnectionPool;
   readonly #table: ServerTable;
@@ -131,8 +103,16 @@ export class RoutedCalls {
     setMaxListeners(0, this.#closing.signal);
   }
 
+  /** Like `route`, but first waits until there is room for another call. */
+  abstract run<Result>(
+    method: NamedMethod,
+    kind: CallKind,
+    options: CallOptions,
+    attempt: Attempt<Result>,
+  ): Promise<Result>;
+
   /** Runs a call, failing over to other servers as long as it is safe to retry. */
-  async run<Result>(
+  async route<Result>(
     { path }: NamedMethod,
     kind: CallKind,
     options: CallOptions,
@@ -291,7 +271,7 @@ export class RoutedCalls {
       const { address } = step;
       const wait = this.#table.isSeed(address) && !failover.route.hasResponse ? 'fully' : 'briefly';
       const started = performance.now();
-      const control = new MonitoredAttempt(address, kind, call);
+      const control = new MonitoredAttempt(address, kind);
       try {
         return await this.#attempt(control, wait, routed, call);
       } catch (error) {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
-import type { AttemptControl, CallLimits } from '../connection/call-limits.ts';
+import type { AttemptControl } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import { type ConnectionPool, nameOf } from '../connection/connection-pool.ts';
 import type { CallKind } from './call-kinds.ts';
@@ -29,7 +29,6 @@ const limits = {
 export class MonitoredAttempt implements AttemptControl {
   readonly address: string;
   readonly kind: CallKind;
-  readonly hasDeadline: boolean;
   /** Undefined while the attempt is waiting for a connection. */
   session: Connection['session'];
   mayHaveEffect = false;
@@ -37,10 +36,9 @@ export class MonitoredAttempt implements AttemptControl {
   sentBytes = 0;
   abandon: AttemptControl['abandon'] = undefined;
 
-  constructor(address: string, kind: CallKind, { perfDeadline }: CallLimits) {
+  constructor(address: string, kind: CallKind) {
     this.address = address;
     this.kind = kind;
-    this.hasDeadline = perfDeadline !== Number.POSITIVE_INFINITY;
   }
 }
 
@@ -207,15 +205,7 @@ export class StallMonitor {
     }
   }
 
-  #canFailOver({
-    address,
-    kind: { repeat },
-    hasDeadline,
-    mayHaveEffect,
-  }: MonitoredAttempt): boolean {
-    // If there is no other server to try, let the call wait until its deadline. A call without a deadline can still be
-    // aborted, so that it does not hang forever.
-    if (this.#table.size < 2 && hasDeadline) return false;
+  #canFailOver({ address, kind: { repeat }, mayHaveEffect }: MonitoredAttempt): boolean {
     if (!mayHaveEffect || repeat === 'always') return true;
     // Retry a write only if the server deduplicates by request ID, which Go mökv does not. A known cluster ID rules out
     // Go mökv, because clusters with Go mökv members have no ID.

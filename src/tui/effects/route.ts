@@ -1,4 +1,4 @@
-import type { AttemptTrace } from '../../client/routing/routed-calls.ts';
+import type { AttemptTrace } from '../../client/routing/routing-options.ts';
 import { formatMicros } from '../../shared/text/quantity.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import type { ScreenOptions } from './screen-options.ts';

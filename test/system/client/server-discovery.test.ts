@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { connect } from '../../../src/client/connect.ts';
 import type { KvClient } from '../../../src/client/kv-client.ts';
-import type { AttemptTrace } from '../../../src/client/routing/routed-calls.ts';
+import type { AttemptTrace } from '../../../src/client/routing/routing-options.ts';
 import { until } from '../../support/poll.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';
 import { PortForward } from '../../support/processes/port-forward.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { connect } from '../../../src/client/connect.ts';
-import type { AttemptTrace } from '../../../src/client/routing/routed-calls.ts';
+import type { AttemptTrace } from '../../../src/client/routing/routing-options.ts';
 import { openStorage } from '../../../src/node/storage/open-storage.ts';
 import { until } from '../../support/poll.ts';
 import { NodeProcess } from '../../support/processes/mokv-process.ts';

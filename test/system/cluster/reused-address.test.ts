@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client/connect.ts';
 import type { ClientOptions, KvClient } from '../../../src/client/kv-client.ts';
-import type { AttemptTrace } from '../../../src/client/routing/routed-calls.ts';
+import type { AttemptTrace } from '../../../src/client/routing/routing-options.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { parseEndpoint } from '../../../src/shared/net/host-port.ts';
 import { until } from '../../support/poll.ts';

@@ -8,7 +8,7 @@ import {
 } from '../../../client/contexts/resolve-connection.ts';
 import type { CallOptions } from '../../../client/kv-api.ts';
 import type { ClientOptions, KvClient } from '../../../client/kv-client.ts';
-import type { AttemptTrace } from '../../../client/routing/routed-calls.ts';
+import type { AttemptTrace } from '../../../client/routing/routing-options.ts';
 import { savedPinOptions } from '../../../client/routing/saved-pin.ts';
 import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { wrapError } from '../../../shared/failures.ts';

@@ -1,6 +1,5 @@
-import { randomUUID } from 'node:crypto';
-import type { api } from '../../api/gen/messages.js';
-import type { RequestId } from '../kv-api.ts';
+import type { api } from '../../../api/gen/messages.js';
+import type { RequestId } from '../../kv-api.ts';
 
 const limits = {
   /**
@@ -33,6 +32,7 @@ interface SequenceWindow {
  * `windowMax` writes.
  */
 export class RequestIds {
+  readonly #clientName: () => string;
   #client: string | undefined;
   #names = 1;
   #current: SequenceWindow | undefined;
@@ -40,14 +40,14 @@ export class RequestIds {
   readonly #windows = new Map<string, SequenceWindow>();
   readonly #unresolved: RequestId[] = [];
 
-  constructor(client?: string) {
-    this.#client = client;
+  constructor(clientName: () => string) {
+    this.#clientName = clientName;
   }
 
   open(): RequestId {
     // Generate the client name lazily: the first use of the random generator takes milliseconds, and read-only clients
     // never need a name.
-    this.#client ??= randomUUID();
+    this.#client ??= this.#clientName();
     this.#current ??= this.#start(this.#client);
     if (this.#current.next - this.#current.firstOpen >= limits.windowMax) {
       this.#names += 1;

@@ -4,7 +4,7 @@ import { RequestIds } from './request-ids.ts';
 
 describe('RequestIds', () => {
   it('numbers requests and reports the lowest one without a response', () => {
-    const ids = new RequestIds('me');
+    const ids = new RequestIds(() => 'me');
     const [first, second, third] = [ids.open(), ids.open(), ids.open()];
     expect(ids.toMessage(third)).toEqual({ client: 'me', sequence: 3, firstOpen: 1 });
     ids.close(first);
@@ -15,7 +15,7 @@ describe('RequestIds', () => {
   });
 
   it('changes the client name before the cluster would evict an open ID', () => {
-    const ids = new RequestIds('me');
+    const ids = new RequestIds(() => 'me');
     const stuck = ids.open();
     for (let count = 0; count < 511; count += 1) ids.close(ids.open());
     const next = ids.open();
@@ -28,7 +28,7 @@ describe('RequestIds', () => {
   it('reports the lowest open ID regardless of closing order', async () => {
     await fc.assert(
       fc.property(fc.array(fc.option(fc.nat(600), { nil: 'open' as const })), (steps) => {
-        const ids = new RequestIds('me');
+        const ids = new RequestIds(() => 'me');
         const open = new Set<number>();
         for (const step of steps) {
           if (step === 'open') open.add(ids.open().sequence);
@@ -46,7 +46,7 @@ describe('RequestIds', () => {
   });
 
   it('keeps a limited number of IDs with unknown outcomes open', () => {
-    const ids = new RequestIds('me');
+    const ids = new RequestIds(() => 'me');
     for (let count = 0; count < 64; count += 1) ids.leaveUnresolved(ids.open());
     expect(ids.toMessage(ids.open()).firstOpen).toBe(1);
     ids.leaveUnresolved(ids.open());
@@ -54,12 +54,7 @@ describe('RequestIds', () => {
   });
 
   it('omits firstOpen for a caller-supplied ID', () => {
-    const ids = new RequestIds('me');
+    const ids = new RequestIds(() => 'me');
     expect(ids.toMessage({ client: 'you', sequence: 9 })).toEqual({ client: 'you', sequence: 9 });
-  });
-
-  it('is a random UUID by default', () => {
-    expect(new RequestIds().open().client).toMatch(/^[0-9a-f-]{36}$/);
-    expect(new RequestIds().open().client).not.toBe(new RequestIds().open().client);
   });
 });
