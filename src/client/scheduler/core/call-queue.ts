@@ -35,7 +35,9 @@ export class CallQueue<Request> {
   }
 
   push(call: Call<Request>): void {
-    if (!hasKeys(call)) this.#ready[call.category].push(call);
+    // The newest goes first, so that not even a backlog of other leases delays a renewal that has just become due.
+    if (call.category === 'lease') this.#ready.lease.unshift(call);
+    else if (!hasKeys(call)) this.#ready[call.category].push(call);
     else if (this.#sorted < limits.sortedMax) this.#sort(call);
     else this.#unsorted.push(call);
   }
