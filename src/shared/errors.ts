@@ -36,7 +36,7 @@ export type ErrorReason =
   | ('ambiguous-time' | 'kept-versions' | 'no-counter' | 'no-lease' | 'overflow' | 'users-changed')
   // Only the process that creates these reads them.
   | ('dropped' | 'key-mismatch' | 'misfit' | 'misplaced-word' | 'missing-field' | 'unresolved')
-  | ('handshake' | 'rolled-back' | 'unusable-ca');
+  | ('handshake' | 'lock-held' | 'rolled-back' | 'unavailable' | 'unusable-ca');
 
 /** A newer node may send a reason that is not listed. */
 export type ErrorMetadata = Readonly<Record<string, string> & { reason?: ErrorReason }>;

@@ -94,6 +94,13 @@ export class LeaseKeeper implements Disposable {
       await race(this.#renewal.promise, signal, this.stopped);
   }
 
+  /** Like `regainContact`, but makes one call, and rejects if that fails. */
+  async renewOnce(call: CallOptions): Promise<void> {
+    const sent = this.#clock.now();
+    await this.#keep(call);
+    this.#state.onConfirmed(sent);
+  }
+
   onOutOfContact(): void {
     this.#state.onOutOfContact(this.#clock.now());
   }

@@ -78,6 +78,11 @@ export class LeaseState {
 
   onRenewed(sent: Instant): void {
     this.#inFlight -= 1;
+    this.onConfirmed(sent);
+  }
+
+  /** Call after a successful renewal that `next` did not ask for. */
+  onConfirmed(sent: Instant): void {
     this.#hasFailed = false;
     if (sent.steadyMs >= this.#confirmed.steadyMs) this.#confirmed = sent;
   }

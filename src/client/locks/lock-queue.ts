@@ -1,14 +1,16 @@
 import { LinkedAbortController, race } from '../../shared/async/abort.ts';
 import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { within } from '../../shared/async/within.ts';
-import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
-import { hasCode } from '../../shared/failures.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { hasCode, orFailure } from '../../shared/failures.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { singleKeyRange } from '../keys/key-range.ts';
+import { peek } from '../keys/read-keys.ts';
 import { ContactNotifier } from '../keys/watch-reconnect.ts';
 import type { Bytes, ContactListeners, Item, RangeEntry } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { confirm, isOutage, LeaseKeeper } from './lease-keeper.ts';
+import { acquireTimeoutError, rejectStrayKey } from './lock-errors.ts';
 
 const limits = {
   /** Timeout for revoking the lease on release. */
@@ -19,8 +21,10 @@ const limits = {
 export interface Contender {
   readonly name: string;
   readonly value: Bytes;
-  /** Called with each key that the contender has to wait for. */
-  readonly onBlocked?: (predecessor: Item) => void;
+  /** Makes one attempt, which waits neither for a holder nor for the end of an outage. */
+  readonly isTry?: boolean;
+  /** A key that the caller has already seen in the queue. */
+  readonly blocker?: Item | undefined;
 }
 
 interface WaitOptions extends ContactListeners {
@@ -49,14 +53,21 @@ export class Waiter {
   readonly #options: WaitOptions;
   readonly #contact: ContactNotifier;
   #keeper: LeaseKeeper | undefined;
+  #blocker: Item | undefined;
+  #outage: MokvError | undefined;
 
   constructor(client: KvClient, contender: Contender, options: WaitOptions) {
     this.#client = client;
     this.#contender = contender;
     this.#options = options;
+    this.#blocker = contender.blocker;
     this.#contact = new ContactNotifier({
-      onInTouch: options.onInTouch,
+      onInTouch: () => {
+        this.#outage = undefined;
+        options.onInTouch?.();
+      },
       onOutOfTouch: (reason) => {
+        this.#outage = reason;
         this.#keeper?.onOutOfContact();
         options.onOutOfTouch?.(reason);
       },
@@ -65,20 +76,48 @@ export class Waiter {
 
   /** Resolves once the contender is the holder. `revision` is its key's create revision. */
   async acquire(): Promise<Place & { readonly revision: number }> {
-    const { signal } = this.#options;
+    const { name, isTry } = this.#contender;
+    const { perfDeadline, signal } = this.#options;
+    // Without this read, contenders that keep trying would keep finding each other in the queue.
+    if (isTry) {
+      const { first } = await peek(this.#client, { prefix: `${name}/` }, { perfDeadline, signal });
+      this.#setBlocker(first);
+    }
     let place = await this.#grant();
     for (;;) {
-      const { keeper } = place;
-      using either = new LinkedAbortController(signal, keeper.lost);
+      using either = new LinkedAbortController(signal, place.keeper.lost);
       try {
         return { ...place, revision: await this.#waitUntilFirst(place, either.signal) };
       } catch (error) {
-        await leave(this.#client, place);
-        if (signal.aborted) throw error;
-        if (!keeper.isGoneAfterOutage) throw keeper.lost.aborted ? keeper.lost.reason : error;
+        await this.#leaveAfter(error, place);
       }
       place = await this.#retry(signal, () => this.#grant());
     }
+  }
+
+  /** Tells a lock that is held from a cluster that is unavailable. */
+  timeoutError(cause?: unknown): MokvError {
+    return acquireTimeoutError(this.#contender.name, this.#blocker, this.#outage, cause);
+  }
+
+  /** Leaves the queue, and throws unless the contender should queue again. */
+  async #leaveAfter(error: unknown, place: Place): Promise<void> {
+    const failure = await leave(this.#client, place);
+    if (this.#options.signal.aborted) {
+      // The revocation reveals an outage that is too recent for the watch to have reported it.
+      if (isOutage(failure)) this.#outage ??= failure;
+      throw error;
+    }
+    const { lost, isGoneAfterOutage } = place.keeper;
+    if (this.#contender.isTry || !isGoneAfterOutage) throw lost.aborted ? lost.reason : error;
+  }
+
+  /** Notes which key is ahead, if any. That ends a try. */
+  #setBlocker(blocker: Item | undefined): void {
+    this.#blocker = blocker;
+    if (blocker === undefined || !this.#contender.isTry) return;
+    rejectStrayKey(this.#contender.name, blocker);
+    throw this.timeoutError();
   }
 
   async #grant(): Promise<Place> {
@@ -100,6 +139,8 @@ export class Waiter {
 
   async #waitUntilFirst(place: Place, signal: AbortSignal): Promise<number> {
     const { key, keeper } = place;
+    const { isTry } = this.#contender;
+    const { perfDeadline } = this.#options;
     let created = await this.#enqueue(place, signal);
     for (let isRepeat = false; ; isRepeat = true) {
       const own = await this.#outwaitOthers(key, created, signal);
@@ -107,9 +148,10 @@ export class Waiter {
       if (own === undefined && keeper.isInContact) throw keyLostError(key);
       if (own !== undefined && keeper.tryHold()) return own;
       // Only a renewal can show how long the lease will last, or that a missing key has expired with it.
-      await keeper.regainContact(signal);
+      await (isTry ? keeper.renewOnce({ perfDeadline, signal }) : keeper.regainContact(signal));
       // The queue is read again after that, but only once, because on a slow cluster each read outdates the renewal.
       if (isRepeat && own !== undefined && keeper.tryHold()) return own;
+      if (isRepeat && isTry) throw this.timeoutError();
     }
   }
 
@@ -119,15 +161,17 @@ export class Waiter {
     created: number | undefined,
     signal: AbortSignal,
   ): Promise<number | undefined> {
-    const { name, onBlocked } = this.#contender;
+    const { name, isTry } = this.#contender;
+    const perfDeadline = isTry ? this.#options.perfDeadline : undefined;
+    const call = { keysOnly: true, perfDeadline, signal };
     for (let predecessorOf = created; ;) {
       const { entries, revision } = await this.#retry(signal, () =>
-        this.#client.range({ prefix: `${name}/` }, { keysOnly: true, predecessorOf, signal }),
+        this.#client.range({ prefix: `${name}/` }, { ...call, predecessorOf }),
       );
       const { own, before } = findPlace(entries, key, predecessorOf);
       predecessorOf = own?.createRevision;
+      this.#setBlocker(before);
       if (before === undefined) return predecessorOf;
-      onBlocked?.(before);
       const watch = { key: before.key, at: revision, signal };
       await waitUntilDeleted(this.#client, watch, this.#contact).catch((error: unknown) => {
         // The watch may have missed the deletion, so read the queue again.
@@ -152,7 +196,7 @@ export class Waiter {
     });
   }
 
-  /** Repeats a call until it reaches the cluster. The call must reject once the signal has aborted. */
+  /** Repeats a call until it reaches the cluster, except in a try. The call must reject once the signal has aborted. */
   async #retry<Result>(
     signal: AbortSignal,
     call: (retries: number) => Promise<Result>,
@@ -163,7 +207,7 @@ export class Waiter {
         this.#contact.onInTouch();
         return result;
       } catch (error) {
-        if (signal.aborted || !isOutage(error)) throw error;
+        if (signal.aborted || this.#contender.isTry || !isOutage(error)) throw error;
         this.#contact.onOutOfTouch(error);
       }
       await within(withJitter(backoffMs(limits.retry, retries), Math.random), signal);
@@ -186,16 +230,17 @@ function findPlace(
   return { own, before: queue[position - 1] };
 }
 
-/** Stops renewing and revokes the lease, which deletes the key. If that fails, the lease expires by itself. */
+/** Stops renewing and revokes the lease, which deletes the key. If that fails, returns the error and lets it expire. */
 export async function leave(
   client: KvClient,
   { leaseId, keeper, revocation }: Place,
-): Promise<void> {
+): Promise<MokvError | undefined> {
   using _ = revocation;
   keeper.checkDeadline();
   keeper[Symbol.dispose]();
-  if (keeper.lost.aborted) return;
-  await client.revokeLease(leaseId, { timeoutMs: limits.releaseMs }).catch(ignoreMokvError);
+  if (keeper.lost.aborted) return undefined;
+  const result = await orFailure(client.revokeLease(leaseId, { timeoutMs: limits.releaseMs }));
+  return result instanceof MokvError ? result : undefined;
 }
 
 /** Resolves when a key that existed at revision `at` is deleted. */

@@ -72,7 +72,8 @@ describe('lock', () => {
     await using first = await lock(client, 'l');
     await expect(lock(client, 'l', { timeoutMs: 100 })).rejects.toMatchObject({
       code: 'DEADLINE_EXCEEDED',
-      message: 'timed out waiting to acquire "l"',
+      message: 'timed out waiting to acquire "l": it is already held',
+      metadata: { reason: 'lock-held' },
     });
     expect([...context.cluster.store.items.keys()]).toEqual([first.key]);
   });

@@ -2,13 +2,14 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { hasCode } from '../../shared/failures.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
-import { quoted } from '../../shared/text/quoted.ts';
 import { checkKey, validateOptions } from '../check-arguments.ts';
 import { deadlineOf, remainingMs, timerMsMax } from '../connection/call-limits.ts';
 import { singleKeyRange } from '../keys/key-range.ts';
 import type { CallOptions, ContactListeners } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
+import { isLockHeld } from './lock-errors.ts';
 import {
   type Contender,
   keyLostError,
@@ -51,7 +52,10 @@ export interface HeldLock extends AsyncDisposable {
 export interface PlaceOptions extends Pick<CallOptions, 'deadline'>, ContactListeners {
   /** The lease TTL, which is how long others must wait if the holder crashes. From 1 s to 1 year. Defaults to 10 s. */
   readonly ttlMs?: number | undefined;
-  /** How long to wait for the lock or leadership. By default, waits indefinitely, also through outages. */
+  /**
+   * How long to wait for the lock or leadership. By default, waits indefinitely, also through outages. With 0, makes one
+   * attempt, like `tryLock`. A timeout is DEADLINE_EXCEEDED, and its `metadata.reason` is `lock-held` or `unavailable`.
+   */
   readonly timeoutMs?: number | undefined;
   /** Cancels the wait, rejecting with CANCELLED. */
   readonly signal?: AbortSignal | undefined;
@@ -66,7 +70,27 @@ export async function lock(
   name: string,
   options: PlaceOptions = {},
 ): Promise<HeldLock> {
-  const own = await LockKey.acquire(client, { name, value: new Uint8Array(0) }, options);
+  return toHeldLock(await LockKey.acquire(client, { name, value: '' }, options));
+}
+
+/**
+ * Acquires the lock `name` if it is free, and resolves with undefined if another contender has it. Rejects like any
+ * other call if the cluster is unavailable, and with CONDITION_FAILED if a key without a lease blocks the lock.
+ */
+export async function tryLock(
+  client: KvClient,
+  name: string,
+  options: Omit<PlaceOptions, keyof ContactListeners> = {},
+): Promise<HeldLock | undefined> {
+  try {
+    return toHeldLock(await LockKey.acquire(client, { name, value: '', isTry: true }, options));
+  } catch (error) {
+    if (isLockHeld(error)) return undefined;
+    throw error;
+  }
+}
+
+function toHeldLock(own: LockKey): HeldLock {
   return {
     key: own.key,
     fencingToken: own.revision,
@@ -110,31 +134,32 @@ export class LockKey {
     }
     checkKey(contender.name);
     const options = validateOptions('lock', given);
-    const { ttlMs = limits.defaultTtlMs } = options;
-    const perfDeadline = deadlineOf(options);
+    const { ttlMs = limits.defaultTtlMs, timeoutMs } = options;
+    const isTry = contender.isTry || timeoutMs === 0;
+    const perfDeadline = deadlineOf({ ...options, timeoutMs: timeoutMs || undefined });
     const timer = new AbortController();
     using either = new LinkedAbortController(options.signal, timer.signal);
     const stop =
       perfDeadline === undefined ? undefined : abortAfter(timer, remainingMs(perfDeadline));
-    const waiter = new Waiter(client, contender, {
-      ...options,
-      ttlMs,
-      perfDeadline,
-      signal: either.signal,
-    });
+    const wait = { ...options, ttlMs, perfDeadline, signal: either.signal };
+    const waiter = new Waiter(client, { ...contender, isTry }, wait);
     try {
       return new LockKey(client, await waiter.acquire());
     } catch (error) {
-      const isTimeout = timer.signal.aborted && !options.signal?.aborted;
-      throw isTimeout ? acquireTimeoutError(contender.name, error) : error;
+      // Whether a write was applied is of no use to the caller, who does not have the lock either way.
+      const isUnknown = hasCode(error, 'OUTCOME_UNKNOWN');
+      if (options.signal?.aborted || client.state === 'closed')
+        throw isUnknown ? new MokvError('CANCELLED', 'interrupted', { cause: error }) : error;
+      const isTimeout = timer.signal.aborted || isUnknown || hasCode(error, 'DEADLINE_EXCEEDED');
+      throw isTimeout ? waiter.timeoutError(error) : error;
     } finally {
       stop?.();
     }
   }
 
   /** Revokes the lease, which deletes the key and unblocks the next waiter. */
-  release(): Promise<void> {
-    return leave(this.#client, this.#place);
+  async release(): Promise<void> {
+    await leave(this.#client, this.#place);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -188,10 +213,4 @@ function abortAfter(controller: AbortController, ms: number): () => void {
   if (ms > timerMsMax) return () => undefined;
   const timer = setTimeout(() => controller.abort(), ms);
   return () => clearTimeout(timer);
-}
-
-function acquireTimeoutError(name: string, cause: unknown): MokvError {
-  return new MokvError('DEADLINE_EXCEEDED', `timed out waiting to acquire ${quoted(name)}`, {
-    cause,
-  });
 }

@@ -1,5 +1,5 @@
 import type { KvClient } from '../../../src/client/kv-client.ts';
-import { type HeldLock, lock } from '../../../src/client/locks/lock.ts';
+import { type HeldLock, lock, tryLock } from '../../../src/client/locks/lock.ts';
 import { onAbort } from '../../../src/shared/async/abort.ts';
 import { within } from '../../../src/shared/async/within.ts';
 import { MokvError, messageOf } from '../../../src/shared/errors.ts';
@@ -18,7 +18,7 @@ export class Contender {
   isDone = false;
   onAcquired: () => void = () => undefined;
   readonly #world: World;
-  /** The lock, until the abort event of `lost`. The checker never reads `lost`, which would hide a late timer. */
+  /** The lock, until the abort event of `lost`. Reading `lost` all the time would hide a late timer. */
   #held: HeldLock | undefined;
   /** Where this turn's leases start in `client.leases`. */
   #firstLease = 0;
@@ -26,10 +26,12 @@ export class Contender {
   #evicted: { readonly id: number; readonly atMs: number } | undefined;
   #check: () => void = () => undefined;
   #faults = 0;
+  #sleeps = 0;
   #disturbedMs = Number.NEGATIVE_INFINITY;
   #steppedMs = Number.NEGATIVE_INFINITY;
   #offset = { direction: 'back', untilMs: 0 };
   #checkedAtMs = 0;
+  #readsUntilMs = 0;
   /** When the machine woke from a freeze, until a renewal sent after that has ended. */
   #thawedMs: number | undefined;
 
@@ -50,9 +52,10 @@ export class Contender {
 
   /** Whether the program is running and believes that it holds the lock, without one of the manual's excuses. */
   get claimsLock(): boolean {
-    if (this.#held === undefined || this.#isEvicted) return false;
-    if (this.#isRolledBack) return false;
     const { now } = this.#world.scheduler;
+    if (now < this.#readsUntilMs && !this.host.isAsleep)
+      this.host.run(() => this.#held?.lost.aborted);
+    if (this.#held === undefined || this.#isEvicted || this.#isRolledBack) return false;
     const isChecking =
       now < this.#checkedAtMs || (this.#thawedMs !== undefined && this.client.renewals > 0);
     return !this.host.isAsleep && !isChecking;
@@ -83,14 +86,15 @@ export class Contender {
 
   sleep(how: Sleep, ms: number): void {
     if (this.host.isAsleep || (how === 'freeze' && !this.#mayOffset('forward', ms))) return;
+    this.#sleeps += 1;
     const end = this.disturb();
     this.host.sleep(how, ms, () => {
       const { now } = this.#world.scheduler;
-      // A program that reads `lost` needs no time to notice, if its clocks have counted the sleep.
-      if (how !== 'freeze' && this.#world.rng.chance(0.5))
-        this.host.run(() => this.#held?.lost.aborted);
-      else this.#checkedAtMs = now + checkMs;
       if (how === 'freeze') this.#thawedMs = now;
+      // A program that reads `lost` needs no time to notice, if its clocks have counted the sleep.
+      if (this.#thawedMs === undefined && this.#world.rng.chance(0.5))
+        this.#readsUntilMs = now + checkMs;
+      else this.#checkedAtMs = now + checkMs;
       end();
       this.#check();
     });
@@ -169,6 +173,7 @@ export class Contender {
 
   async #acquire(): Promise<HeldLock | undefined> {
     const { rng, ttlMs, note, fail } = this.#world;
+    if (rng.chance(0.15)) return this.#try();
     const timeoutMs = rng.chance(0.2) ? rng.magnitude(100, 10 * ttlMs) : undefined;
     const perfDeadline = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY);
     const limit =
@@ -182,6 +187,30 @@ export class Contender {
       if (!mayGiveUp && performance.now() < perfDeadline - 1)
         fail('L3', `${this.name} stopped waiting: ${error.message}`);
       return undefined;
+    }
+  }
+
+  async #try(): Promise<HeldLock | undefined> {
+    const { cluster, ttlMs, note, fail } = this.#world;
+    // At most three reads, the grant, the write and two renewals, and then a revocation of up to 2 s.
+    const sleeps = this.#sleeps;
+    const overdue = (): void => {
+      if (sleeps === this.#sleeps) fail('L3', `${this.name} is waiting in tryLock`);
+    };
+    const limit = setTimeout(overdue, 7 * this.client.timeoutMs + 2100);
+    const [revision, wasEmpty] = [cluster.revision, cluster.keys.length === 0];
+    try {
+      const held = await tryLock(this.client as unknown as KvClient, 'job', { ttlMs });
+      if (held === undefined) note(this.name, 'found it held');
+      if (!held && wasEmpty && cluster.revision === revision && cluster.rollbacks === 0)
+        fail('L3', `${this.name} was told that a free lock is held`);
+      return held;
+    } catch (error) {
+      if (!(error instanceof MokvError)) throw error;
+      note(this.name, 'gave up', error.message);
+      return undefined;
+    } finally {
+      clearTimeout(limit);
     }
   }
 

@@ -75,7 +75,7 @@ export const lockMutants = [
       '>= sent.revision': '>= this.seen.revision',
     }),
     faults: 'writes',
-    breaks: 'L2',
+    breaks: 'L3',
   },
   {
     ...one('the lost revisions are remembered', detector, {

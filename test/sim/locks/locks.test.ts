@@ -18,7 +18,14 @@ it('finds no violation, and reaches every outcome', async () => {
   expect(output).not.toContain('violates');
   const totals = JSON.parse(output);
   expect(totals.seeds).toBe(seeds);
-  for (const outcome of ['acquired', 'released', 'lost', 'queued again', 'gave up'])
+  for (const outcome of [
+    'acquired',
+    'released',
+    'lost',
+    'queued again',
+    'gave up',
+    'found it held',
+  ])
     expect(totals[outcome], outcome).toBeGreaterThan(seeds);
   expect(totals['saw a rollback']).toBeGreaterThan(seeds / 2);
 });

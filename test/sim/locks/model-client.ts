@@ -35,19 +35,19 @@ export class ModelClient {
   /** The number of renewals in flight. */
   renewals = 0;
   onGrant: () => void = () => undefined;
+  readonly timeoutMs: number;
   readonly witness: Witness;
   readonly #rollbacks = new RollbackDetector();
   readonly #world: World;
   readonly #host: Host;
   readonly #name: string;
-  readonly #timeoutMs: number;
 
   constructor(world: World, host: Host, name: string, timeoutMs: number) {
     this.witness = new Witness(world.cluster);
     this.#world = world;
     this.#host = host;
     this.#name = name;
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
   }
 
   get rolledBack(): AbortSignal {
@@ -62,6 +62,8 @@ export class ModelClient {
     const lease = await this.#call(options, { isWrite: true, apply });
     this.#rollbacks.setLease(lease.id, rolledBack);
     this.witness.onGranted(lease.id, knowledge);
+    // A cancelled request for the earlier lease with this ID may still arrive.
+    if (this.leases.at(-1) === lease.id) this.#world.sharedLeases.add(lease.id);
     this.leases.push(lease.id);
     return lease;
   }
@@ -134,7 +136,7 @@ export class ModelClient {
   async #call<Result>(options: CallOptions, request: Request<Result>): Promise<Result> {
     const { scheduler, cluster, rng, latencyMs } = this.#world;
     const perfDeadline = deadlineOf(options);
-    const timeoutMs = perfDeadline === undefined ? this.#timeoutMs : remainingMs(perfDeadline);
+    const timeoutMs = perfDeadline === undefined ? this.timeoutMs : remainingMs(perfDeadline);
     if (timeoutMs <= 0) throw new MokvError('DEADLINE_EXCEEDED', 'the deadline has expired');
     if (options.signal?.aborted) throw new MokvError('CANCELLED', 'interrupted');
     const { promise, resolve } = Promise.withResolvers<Outcome<Result>>();

@@ -60,7 +60,7 @@ it('ends at --wait, without another attempt, if it knows of an outage', async ()
   cluster.server.behavior = () => (cluster.calls.includes('watch') ? noLeader : 'respond');
   expect(await cluster.run('lock a --wait 3s --timeout 300ms -- true')).toMatchObject({
     exit: 6,
-    stderr: expect.stringContaining('mokv: timed out waiting for the lock "a": no leader is known'),
+    stderr: expect.stringContaining('mokv: timed out waiting to acquire "a": no leader is known'),
   });
 });
 

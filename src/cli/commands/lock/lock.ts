@@ -1,11 +1,10 @@
 import { InvalidArgumentError } from 'commander';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
-import type { ContactListeners, Item } from '../../../client/kv-api.ts';
+import type { Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import type { LockKey } from '../../../client/locks/lock.ts';
-import { LinkedAbortController } from '../../../shared/async/abort.ts';
+import { isLockHeld, rejectStrayKey, strayKeyHint } from '../../../client/locks/lock-errors.ts';
 import { MokvError, messageOf } from '../../../shared/errors.ts';
-import { wrapError } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
 import { advice, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -117,61 +116,21 @@ async function acquire(
   name: string,
 ): Promise<LockKey> {
   const { LockKey } = await import('../../../client/locks/lock.ts');
-  const { options } = run;
-  const mayWait = options.wait !== false && options.wait !== 0;
-  let holder: Item | undefined = await firstInQueue(client, name, call);
-  if (holder !== undefined && !mayWait) return failAsHeld(run, name, holder);
-  if (holder !== undefined) await explainWait(run, holder);
-  const waitMs = mayWait ? options.wait : options.timeout;
-  using timer = new LinkedAbortController(run.signal);
-  const timeout =
-    waitMs === undefined ? undefined : setTimeout(() => timer.abort(), Number(waitMs));
-  const onBlocked = (predecessor: Item): void => {
-    holder = predecessor;
-    if (!mayWait) timer.abort();
-  };
-  const { listeners, rejectInOutage } = trackOutage(run, name);
+  const { options, signal } = run;
+  const isTry = options.wait === false || options.wait === 0;
+  const blocker = isTry ? undefined : await firstInQueue(client, name, call);
+  if (blocker !== undefined) await explainWait(run, blocker);
+  const waitMs = isTry ? options.timeout : options.wait;
+  const timeoutMs = waitMs === undefined ? undefined : Number(waitMs);
+  const settings = { ttlMs: options.ttl, timeoutMs, signal, ...connectionListeners(run) };
   try {
-    const settings = { ttlMs: options.ttl, signal: timer.signal, ...listeners };
-    return await LockKey.acquire(client, { name, value: '', onBlocked }, settings);
+    return await LockKey.acquire(client, { name, value: '', isTry, blocker }, settings);
   } catch (error) {
-    if (!timer.signal.aborted || run.signal.aborted) throw error;
-    rejectInOutage();
-    // The cluster may have just become unreachable, in which case this read throws.
-    const again = { perfDeadline: performance.now() + options.timeout, signal: run.signal };
-    const first = await firstInQueue(client, name, again);
-    if (holder !== undefined) return failAsHeld(run, name, first ?? holder);
-    const message = `timed out acquiring the lock ${quoted(name)}: the cluster responded too slowly`;
-    throw new MokvError('DEADLINE_EXCEEDED', message, { cause: error });
-  } finally {
-    clearTimeout(timeout);
+    if (!isLockHeld(error)) throw error;
+    const again = { timeoutMs: options.timeout, signal };
+    if (!isTry) rejectStrayKey(name, await firstInQueue(client, name, again));
+    return failAsHeld(run, name);
   }
-}
-
-/** Reports outages during the wait. If --wait ends during one, another call would only delay the exit. */
-function trackOutage(
-  run: Run<typeof flags>,
-  name: string,
-): { readonly listeners: ContactListeners; rejectInOutage(): void } {
-  const notes = connectionListeners(run);
-  let outage: MokvError | undefined;
-  return {
-    listeners: {
-      onOutOfTouch: (reason) => {
-        outage = reason;
-        notes.onOutOfTouch?.(reason);
-      },
-      onInTouch: () => {
-        outage = undefined;
-        notes.onInTouch?.();
-      },
-    },
-    rejectInOutage: () => {
-      if (outage === undefined) return;
-      const message = `timed out waiting for the lock ${quoted(name)}: ${outage.message}`;
-      throw wrapError(outage, { message });
-    },
-  };
 }
 
 /** Waiting is silent, unless it may never end or the user probably meant to limit it. */
@@ -182,12 +141,9 @@ async function explainWait(run: Run<typeof flags>, holder: Item): Promise<void> 
     await printNote(run, 'waiting for the lock', '--timeout does not limit this wait; use --wait');
 }
 
-/** An unleased key is always an error. It never goes away, so a cron job would otherwise be skipped silently forever. */
-async function failAsHeld(run: Run<typeof flags>, name: string, holder: Item): Promise<never> {
+async function failAsHeld(run: Run<typeof flags>, name: string): Promise<never> {
   const { quiet, conflictExitCode } = run.options;
   const message = `lock ${quoted(name)} is already held`;
-  if (holder.leaseId === 0)
-    throw new MokvError('CONDITION_FAILED', message, { hint: strayKeyHint(holder) });
   const hint = advice`to see who holds it: ${sh`mokv lock --list ${relativeKeyPath(run, `${name}/`)}`}`;
   if (!quiet && conflictExitCode === undefined)
     throw new MokvError('CONDITION_FAILED', message, { hint });
@@ -198,14 +154,6 @@ async function failAsHeld(run: Run<typeof flags>, name: string, holder: Item): P
 function parseExitCode(text: string): number {
   if (/^\d{1,3}$/.test(text) && Number(text) <= 255) return Number(text);
   throw new InvalidArgumentError('Expected an integer from 0 to 255.');
-}
-
-/**
- * Returns the hint for an unleased key under the lock's prefix. Every key under that prefix counts as a waiter, so an
- * unleased key can block the lock indefinitely.
- */
-function strayKeyHint({ key }: Item): string {
-  return `${quoted(key)} is blocking the lock and has no lease; delete the key or use a different lock name`;
 }
 
 function lockLostError(name: string, reason: unknown): MokvError {

@@ -1,5 +1,5 @@
-import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { peek } from '../../../client/keys/read-keys.ts';
+import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { Launcher } from '../../../supervisor/process/launcher.ts';
 import { durationOption } from '../../framework/arguments/flags.ts';
@@ -20,7 +20,7 @@ export const queueTtlFlag = durationOption(
  * Reads the first key in a lock's or election's queue of waiters. Unlike waiting in the queue, this read fails within
  * --timeout if the cluster is unreachable.
  */
-export async function firstInQueue(client: KvClient, name: string, call: CallLimits) {
+export async function firstInQueue(client: KvClient, name: string, call: CallOptions) {
   return (await peek(client, { prefix: `${name}/` }, call)).first;
 }
 
