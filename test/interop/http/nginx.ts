@@ -17,8 +17,9 @@ export async function startProxy(
   recipe: string,
   home: string,
   endpoints: readonly string[],
+  given?: number,
 ): Promise<RunningProxy> {
-  const [port = 0] = await freePorts(1);
+  const [port = 0] = given === undefined ? await freePorts(1) : [given];
   const directory = await mkdtemp(join(home, 'nginx-'));
   const site = recipe
     .replace(/n(\d):8400/g, (_, number) => `${endpoints[number - 1]}`)
