@@ -40,6 +40,7 @@ import { stoppable } from './keys/stoppable.ts';
 import { JsonCodec, type StandardSchema, textCodec } from './keys/value-codec.ts';
 import { Watches } from './keys/watch-range.ts';
 import type {
+  Bytes,
   CallOptions,
   DeleteRangeResult,
   GrantedLease,
@@ -58,6 +59,7 @@ import type {
   WatchOptions,
 } from './kv-api.ts';
 import { type Confirmation, confirm, keepLeaseAlive, untilRollback } from './locks/lease-keeper.ts';
+import { type RegisterOptions, type Registration, register } from './locks/registration.ts';
 import { callKinds } from './routing/call-kinds.ts';
 import type { ClientState } from './routing/client-state.ts';
 import type { PinSource } from './routing/cluster-succession.ts';
@@ -93,7 +95,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   readonly #updates = serialQueue();
   readonly #grants = new Map<number, Confirmation>();
   readonly #ownLeases = new Map<number, () => void>();
-  #closed: Promise<void> | undefined;
+  readonly #closed = Promise.withResolvers<void>();
 
   constructor(
     endpoints: readonly HostPort[],
@@ -293,6 +295,11 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     return keepLeaseAlive(keep, signal, grant, this.#calls.rollbacks.signalOf(leaseId));
   }
 
+  /** Writes a key under a lease, and restores it whenever it is lost, until the registration or the client is closed. */
+  register(key: string, value: Bytes, options: RegisterOptions = {}): Promise<Registration> {
+    return register(this, key, value, options);
+  }
+
   /** Revokes a lease and deletes its keys. Rejects with NOT_FOUND if the lease no longer exists. */
   revokeLease(leaseId: number, options: RequestOptions = {}): Promise<DeleteRangeResult> {
     return clientCall({ method: 'revokeLease' }, options, async (call) => {
@@ -337,7 +344,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
    * @internal
    */
   revokeOnClose(leaseId: number, onClose: () => void): Disposable {
-    if (this.#closed !== undefined) onClose();
+    if (this.state === 'closed') onClose();
     else this.#ownLeases.set(leaseId, onClose);
     return {
       [Symbol.dispose]: () => {
@@ -351,8 +358,8 @@ export class KvClient extends KeyClient implements AsyncDisposable {
    * cluster has released them, or after 2 s if it is unreachable.
    */
   close(): Promise<void> {
-    this.#closed ??= this.#close();
-    return this.#closed;
+    if (this.state !== 'closed') this.#closed.resolve(this.#close());
+    return this.#closed.promise;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

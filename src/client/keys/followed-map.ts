@@ -8,7 +8,8 @@ import { orFailure, wrapError } from '../../shared/failures.ts';
 import { isMarker, type TypedKey } from '../../shared/keys/value-type.ts';
 import { timerMsMax } from '../connection/call-limits.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
-import type { ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
+import type { Bytes, ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
+import type { RegisterOptions, Registration } from '../locks/registration.ts';
 import { timeoutHint } from '../routing/call-errors.ts';
 import type { ClientState } from '../routing/client-state.ts';
 import { followRange } from './follow-range.ts';
@@ -36,6 +37,7 @@ interface FollowedEvents<Value> {
 export interface ViewClient extends KeyCalls {
   readonly clusterId: string | undefined;
   readonly configuredCluster: string | readonly string[];
+  register(key: string, value: Bytes, options: RegisterOptions): Promise<Registration>;
 }
 
 const limits = {

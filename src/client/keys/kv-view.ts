@@ -19,6 +19,7 @@ import type {
   SetOptions,
   SetResult,
 } from '../kv-api.ts';
+import type { RegisterOptions, Registration } from '../locks/registration.ts';
 import { FollowedMap, type FollowOptions, type ViewClient } from './followed-map.ts';
 import { stoppable } from './stoppable.ts';
 import type { Codec } from './value-codec.ts';
@@ -175,6 +176,12 @@ export class KvView<Value, Input = Value> {
   async follow(options: FollowOptions = {}): Promise<FollowedMap<Value>> {
     const checked = validateOptions('follow', options);
     return FollowedMap.start(this.#client, this.prefix, this.#codec, checked);
+  }
+
+  /** Holds a key under a lease until the result is closed, and restores it after an outage. */
+  async register(key: string, value: Input, options: RegisterOptions = {}): Promise<Registration> {
+    const fullKey = this.#fullKey(key);
+    return this.#client.register(fullKey, await this.#codec.encode(value, fullKey), options);
   }
 
   #inOrder<Result>(key: string, write: () => Promise<Result>): Promise<Result> {

@@ -2,10 +2,9 @@ import { LinkedAbortController, onAbort, race } from '../../shared/async/abort.t
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode } from '../../shared/failures.ts';
 import { type Instant, SteadyClock } from '../../shared/time/steady-clock.ts';
-import { isIncompatible } from '../connection/connection-failure.ts';
 import { isRollback } from '../connection/rollback-detector.ts';
 import type { CallOptions } from '../kv-api.ts';
-import { canResume } from '../routing/call-errors.ts';
+import { isOutage } from '../routing/call-errors.ts';
 import { LeaseState, type Role } from './lease-state.ts';
 
 /** Renews the lease and resolves with its TTL in milliseconds. */
@@ -188,14 +187,6 @@ export async function keepLeaseAlive(
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-}
-
-/** Whether a call could not reach a working cluster. Not so if every server turned it away, as when tokens are off. */
-export function isOutage(error: unknown): error is MokvError {
-  if (error instanceof MokvError && isIncompatible(error)) return false;
-  return (
-    canResume(error) || hasCode(error, 'DEADLINE_EXCEEDED') || hasCode(error, 'OUTCOME_UNKNOWN')
-  );
 }
 
 function notRenewedError(): MokvError {

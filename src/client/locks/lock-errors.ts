@@ -40,3 +40,10 @@ export function rejectStrayKey(name: string, blocker: Item | undefined): void {
   if (hint)
     throw new MokvError('CONDITION_FAILED', `lock ${quoted(name)} is already held`, { hint });
 }
+
+export function keyLostError(key: string): MokvError {
+  const message = `the key ${quoted(key)} was deleted, or its lease has expired`;
+  return new MokvError('NOT_FOUND', message, {
+    hint: 'unless someone deleted it, use a longer TTL',
+  });
+}

@@ -3,14 +3,14 @@ import { backoffMs, withJitter } from '../../shared/async/backoff.ts';
 import { within } from '../../shared/async/within.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure } from '../../shared/failures.ts';
-import { quoted } from '../../shared/text/quoted.ts';
 import { singleKeyRange } from '../keys/key-range.ts';
 import { peek } from '../keys/read-keys.ts';
 import { ContactNotifier } from '../keys/watch-reconnect.ts';
 import type { Bytes, ContactListeners, Item, RangeEntry } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
-import { confirm, isOutage, LeaseKeeper } from './lease-keeper.ts';
-import { acquireTimeoutError, rejectStrayKey } from './lock-errors.ts';
+import { isOutage } from '../routing/call-errors.ts';
+import { confirm, LeaseKeeper } from './lease-keeper.ts';
+import { acquireTimeoutError, keyLostError, rejectStrayKey } from './lock-errors.ts';
 
 const limits = {
   /** Timeout for revoking the lease on release. */
@@ -253,11 +253,4 @@ export async function waitUntilDeleted(
   for await (const message of client.watch(singleKeyRange(key), options)) {
     if (message.type === 'changes' && message.events.some(({ type }) => type === 'delete')) return;
   }
-}
-
-export function keyLostError(key: string): MokvError {
-  const message = `the key ${quoted(key)} was deleted, or its lease has expired`;
-  return new MokvError('NOT_FOUND', message, {
-    hint: 'unless someone deleted it, use a longer TTL',
-  });
 }

@@ -167,6 +167,18 @@ describe('after synchronous work that outlasts the TTL', () => {
     expect((await client.range({})).entries).toMatchObject([{ key: 'l/1' }]);
   });
 
+  it('writes that were queued before are not sent', async () => {
+    const client = context.client();
+    const { lost: signal } = await lock(client, 'l', { ttlMs: 60_000 });
+    const writes = Promise.allSettled(['a', 'b'].map((key) => client.set(key, 'v', { signal })));
+    using _clock = outlastTtl();
+    expect(await writes).toMatchObject([
+      { reason: { code: 'CANCELLED' } },
+      { reason: { code: 'CANCELLED' } },
+    ]);
+    expect((await client.range({})).entries).toMatchObject([{ key: 'l/1' }]);
+  });
+
   it('a leader cannot proclaim', async () => {
     const leader = await campaign(context.client(), { name: 'e', value: 'a' }, { ttlMs: 60_000 });
     using _clock = outlastTtl();

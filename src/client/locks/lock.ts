@@ -9,15 +9,8 @@ import { deadlineOf, remainingMs, timerMsMax } from '../connection/call-limits.t
 import { singleKeyRange } from '../keys/key-range.ts';
 import type { CallOptions, ContactListeners } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
-import { isLockHeld } from './lock-errors.ts';
-import {
-  type Contender,
-  keyLostError,
-  leave,
-  type Place,
-  Waiter,
-  waitUntilDeleted,
-} from './lock-queue.ts';
+import { isLockHeld, keyLostError } from './lock-errors.ts';
+import { type Contender, leave, type Place, Waiter, waitUntilDeleted } from './lock-queue.ts';
 
 const limits = {
   defaultTtlMs: 10_000,

@@ -4,7 +4,7 @@ import { startNodeToRollBack } from '../../../test/support/client/rolled-back-no
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { KvClient } from '../kv-client.ts';
-import { type RegisterOptions, register } from './registration.ts';
+import type { RegisterOptions } from './registration.ts';
 
 stallProofClockForFile();
 
@@ -13,7 +13,7 @@ const hourMs = 3_600_000;
 /** Registers the key `s`, and records each call of a listener. */
 async function start(client: KvClient, value: string, options?: RegisterOptions) {
   const events: string[] = [];
-  const registration = await register(client, 's', value, {
+  const registration = await client.register('s', value, {
     ttlMs: 1500,
     onOutOfTouch: ({ code }) => events.push(code),
     onInTouch: () => events.push('back'),
@@ -102,7 +102,7 @@ describe('register', () => {
     const node = await startNodeToRollBack();
     const denied = new MokvError('PERMISSION_DENIED', 'denied');
     node.server.behavior = (method) => (/set|pipelined/.test(method) ? denied : 'respond');
-    await expect(register(node.client(), 's', 'a')).rejects.toMatchObject({ code: denied.code });
+    await expect(node.client().register('s', 'a')).rejects.toMatchObject({ code: denied.code });
     expect(node.server.calls).toContain('grantLease');
     expect([...node.server.store.summary.leases()]).toEqual([]);
   });
@@ -111,7 +111,7 @@ describe('register', () => {
     const node = await startNodeToRollBack();
     node.server.behavior = () => 'hang';
     const client = node.client({ timeoutMs: hourMs });
-    await expect(register(client, 's', 'a', { timeoutMs: 50 })).rejects.toMatchObject({
+    await expect(client.register('s', 'a', { timeoutMs: 50 })).rejects.toMatchObject({
       code: 'DEADLINE_EXCEEDED',
     });
   });
@@ -123,7 +123,7 @@ describe('register', () => {
       return 'respond';
     };
     const client = node.client();
-    await expect(register(client, 's', 'a')).rejects.toMatchObject({ code: 'USAGE' });
+    await expect(client.register('s', 'a')).rejects.toMatchObject({ code: 'USAGE' });
     expect(await read(client)).toBe('precious');
   });
 
@@ -163,7 +163,7 @@ describe('without read permission, register', () => {
     const { kv } = node;
     await kv.set('s', 'older', { leaseId: (await kv.grantLease(hourMs)).id });
     await node.permitReading(['other/']);
-    await using _ = await register(kv, 's', 'a', { ttlMs: 1500 });
+    await using _ = await kv.register('s', 'a', { ttlMs: 1500 });
     await node.permitReading(['']);
     expect(await read(kv)).toBe('a');
     await node.permitReading(['other/']);

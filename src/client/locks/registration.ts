@@ -6,10 +6,17 @@ import { quoted } from '../../shared/text/quoted.ts';
 import { checkKey, toValueBytes, validateOptions } from '../check-arguments.ts';
 import { deadlineOf, timerMsMax } from '../connection/call-limits.ts';
 import { ContactNotifier } from '../keys/watch-reconnect.ts';
-import type { Bytes, CallOptions, Condition, ContactListeners, Item } from '../kv-api.ts';
-import type { KvClient } from '../kv-client.ts';
-import { isOutage } from './lease-keeper.ts';
-import { keyLostError } from './lock-queue.ts';
+import type {
+  Bytes,
+  CallOptions,
+  Condition,
+  ContactListeners,
+  GrantedLease,
+  Item,
+  KeyCalls,
+} from '../kv-api.ts';
+import { isOutage } from '../routing/call-errors.ts';
+import { keyLostError } from './lock-errors.ts';
 
 const limits = {
   defaultTtlMs: 10_000,
@@ -36,9 +43,15 @@ export interface Registration extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Writes a key under a lease, and restores it whenever it is lost, until the registration or the client is closed. */
+interface LeaseCalls extends KeyCalls {
+  grantLease(ttlMs: number, options: CallOptions): Promise<GrantedLease>;
+  keepLeaseAlive(leaseId: number, signal: AbortSignal): Promise<void>;
+  revokeLease(leaseId: number, options: CallOptions): Promise<unknown>;
+  revokeOnClose(leaseId: number, onClose: () => void): Disposable;
+}
+
 export async function register(
-  client: KvClient,
+  client: LeaseCalls,
   key: string,
   value: Bytes,
   given: RegisterOptions = {},
@@ -114,11 +127,11 @@ interface Lease {
 
 /** The steps of a registration, which its owner runs one at a time. Unlike a lock, a lost key is simply recreated. */
 export class LeasedKey {
-  readonly #client: KvClient;
+  readonly #client: LeaseCalls;
   readonly #options: LeasedKeyOptions;
   #lease: Lease | undefined;
 
-  constructor(client: KvClient, options: LeasedKeyOptions) {
+  constructor(client: LeaseCalls, options: LeasedKeyOptions) {
     this.#client = client;
     this.#options = options;
   }

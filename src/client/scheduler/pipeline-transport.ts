@@ -5,7 +5,7 @@ import type { Connection } from '../connection/connection.ts';
 import { callKinds } from '../routing/call-kinds.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
 import type { Scheduler } from './core/scheduler.ts';
-import type { Request } from './operation.ts';
+import type { Request, ScheduledCall } from './operation.ts';
 import { idleMs, PipelineStream } from './pipeline-stream.ts';
 
 const limits = {
@@ -73,7 +73,7 @@ export class PipelineTransport {
   send(): void {
     const { stream } = this;
     while (stream?.isOpen && !stream.isSpent) {
-      const flight = this.#scheduler.takeFlight(performance.now());
+      const flight = this.#scheduler.takeFlight(performance.now(), readSignal);
       if (flight === undefined) return;
       stream.send(flight);
     }
@@ -141,6 +141,11 @@ export class PipelineTransport {
   #isCurrent(routing: AbortController): boolean {
     return 'routing' in this.#state && this.#state.routing === routing;
   }
+}
+
+/** A lock's `lost` aborts when it is read after the lease's deadline, which cancels the call. */
+function readSignal({ request }: ScheduledCall): void {
+  void request.options.signal?.aborted;
 }
 
 /** Counts writes that follow each other so closely that a stream would have stayed open between them. */

@@ -82,7 +82,8 @@ export class ModelClient {
       if (call.request.parts) this.#sendBatch(call, call.request.parts);
       else this.#sendUnary(call);
     }
-    const flight = isStreamed ? this.scheduler.takeFlight(this.nowMs) : undefined;
+    const check = (): void => void (this.#rng.chance(0.01) && this.cancel());
+    const flight = isStreamed ? this.scheduler.takeFlight(this.nowMs, check) : undefined;
     if (flight) this.#fly(flight, () => undefined);
   }
 

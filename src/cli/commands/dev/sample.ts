@@ -74,7 +74,7 @@ export class Sample {
     for (const job of readers) void this.#repeat(await this.#connect(job[0]), job);
   }
 
-  /** Leaves the leases to expire, because revoking them would block without a quorum. */
+  /** Does not wait for the lock's release, which would block without a quorum. */
   stop(): void {
     this.#stop.abort();
     for (const client of this.#clients) void client.close();

@@ -1,7 +1,7 @@
 import { MokvError } from '../../../shared/errors.ts';
 import { isOutage, unknownOutcome } from '../../routing/call-errors.ts';
 import type { Call, Category } from './call.ts';
-import { CallQueue, type Room } from './call-queue.ts';
+import { CallQueue } from './call-queue.ts';
 import { Flight, type FlightOwner } from './flight.ts';
 import { WriteIds } from './write-ids.ts';
 
@@ -73,16 +73,21 @@ export class Scheduler<Request> implements FlightOwner<Request> {
   takeAlone(category: Category, nowMs: number): Call<Request>[] {
     const { inFlight, bytes } = this.#loads[category];
     const room = { calls: limits.aloneMax - inFlight, bytes: limits.bytesMax - bytes };
-    return this.#take(category, { ...room, isOrdered: false }, nowMs);
+    const calls = this.#queue.take(category, { ...room, isOrdered: false });
+    for (const call of calls) this.#start(call, 'alone', nowMs);
+    return calls;
   }
 
-  /** Returns the next message of a stream. */
-  takeFlight(nowMs: number): Flight<Request> | undefined {
+  /** Returns the next message of a stream. `check` is each call's last chance to be cancelled before it is sent. */
+  takeFlight(nowMs: number, check: (call: Call<Request>) => void): Flight<Request> | undefined {
     const { inFlight, bytes } = this.#loads.operation;
     if (bytes >= limits.bytesMax) return undefined;
     const count = Math.min(limits.streamedMax - inFlight, limits.flightCallsMax);
     const room = { calls: count, bytes: limits.flightBytesMax, isOrdered: true };
-    const calls = this.#take('operation', room, nowMs);
+    const taken = this.#queue.take('operation', room);
+    for (const call of taken) check(call);
+    const calls = taken.filter(({ state }) => state === 'waiting');
+    for (const call of calls) this.#start(call, 'streamed', nowMs);
     return calls.length === 0 ? undefined : new Flight(calls, this, nowMs);
   }
 
@@ -144,14 +149,12 @@ export class Scheduler<Request> implements FlightOwner<Request> {
     return Math.min(silentMs, nowMs - call.createdMs) >= call.timeoutMs;
   }
 
-  #take(category: Category, room: Room, nowMs: number): Call<Request>[] {
-    const calls = this.#queue.take(category, room);
-    for (const call of calls) {
-      call.state = room.isOrdered ? 'streamed' : 'alone';
-      call.deadlineMs ??= nowMs + call.timeoutMs;
-      this.#count(call, 1);
-    }
-    return calls;
+  #start(call: Call<Request>, state: 'streamed' | 'alone', nowMs: number): void {
+    // The call became ready again if `check` cancelled the one before it.
+    call.list?.remove(call);
+    call.state = state;
+    call.deadlineMs ??= nowMs + call.timeoutMs;
+    this.#count(call, 1);
   }
 
   #count({ category, scope }: Call<Request>, change: 1 | -1): void {
