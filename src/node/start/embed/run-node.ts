@@ -96,7 +96,7 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
     const isDecided = () => failures.length > 0 || node.isReady() || undefined;
     const isInTime = await poll(scaleTimeout(limits.readyMs, config), isDecided, limits.pollMs);
     if (failures.length > 0) throw failures[0];
-    if (!isInTime) throw notSingleNodeError(config.dataDir);
+    if (!isInTime) throw notReadyError(config.dataDir);
     isStarting = false;
   }
   await logger.flush();
@@ -117,10 +117,10 @@ export async function runNode(shutdown: Shutdown, options: RunOptions): Promise<
   };
 }
 
-function notSingleNodeError(dataDir: string): MokvError {
-  const message = `the node in ${dataDir} cannot become leader: its cluster has other members`;
+function notReadyError(dataDir: string): MokvError {
+  const message = `the node in ${dataDir} did not become leader in time`;
   return new MokvError('NO_LEADER', message, {
-    hint: "run 'mokv data recover' to convert the data to a single-node cluster, or pass config to start as a member",
+    hint: "check for a stalled disk; if its cluster has other members, pass config to start as one of them, or run 'mokv data recover'",
   });
 }
 
