@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { Client } from '@grpc/grpc-js';
 import { getSubchannelPool } from '@grpc/grpc-js/build/src/subchannel-pool.js';
-import { campaign, connect, lock } from 'mokv';
+import { campaign, connect, lock, tryLock } from 'mokv';
 import { createSsl } from 'mokv/grpc-js';
 
 const { HOME = '', MOKV_ENDPOINTS } = process.env;
@@ -50,13 +50,15 @@ const kinds: Readonly<Record<string, (id: number) => Promise<unknown>>> = {
     await watch.next();
     if (id % 2 === 0) request.abort();
     else await watch.return();
-    (await kv.text('config/').follow({ signal, timeoutMs: 60_000 })).close();
+    await (await kv.text('config/').follow({ signal, timeoutMs: 60_000 })).close();
   },
   async locks(id) {
     await using held = await (id % 2 === 0
       ? lock(kv, `locks/${id}`, { signal, ttlMs: 600_000 })
       : campaign(kv, { name: `locks/${id}`, value: 'me' }, { signal, ttlMs: 600_000 }));
     held.lost.addEventListener('abort', () => kept.push(held));
+    await tryLock(kv, `locks/${id}`, { signal });
+    await using _ = await kv.register(`services/${id}`, 'me', { signal, ttlMs: 600_000 });
   },
   async clients() {
     await using client = await connect({ timeoutMs: 60_000 });
