@@ -11,7 +11,8 @@ const context = clusterForEachTest(1);
 const set = (key: string, value: string) => ({ type: 'set', key, value }) as const;
 const times = <Item>(length: number, item: (at: number) => Item) =>
   Array.from({ length }, (_, at) => item(at));
-const callsTo = (method: string) => context.server(0).calls.filter((call) => call === method).length;
+const callsTo = (method: string) =>
+  context.server(0).calls.filter((call) => call === method).length;
 
 describe('many concurrent calls', () => {
   it.each<[string, (client: KvClient, at: number) => Promise<unknown>]>([
@@ -41,7 +42,9 @@ describe('many concurrent calls', () => {
     expect(await client.keepLease(id)).toBe(60_000);
     end.abort();
     const codes = (await grants).map((grant) => grant.status === 'rejected' && grant.reason.code);
-    expect(codes).toEqual(times(1000, (at) => (at < limits.aloneMax ? 'OUTCOME_UNKNOWN' : 'CANCELLED')));
+    expect(codes).toEqual(
+      times(1000, (at) => (at < limits.aloneMax ? 'OUTCOME_UNKNOWN' : 'CANCELLED')),
+    );
   });
 
   it('let a renewal pass the renewals that are waiting', async () => {
