@@ -34,13 +34,10 @@ export class ConnectionPool {
   async open(endpoint: DialTarget, call: CallLimits, wait?: Wait): Promise<Connection> {
     if (this.#isClosed) throw new MokvError('CANCELLED', 'the client was closed');
     const address = targetKey(endpoint);
-    if (!this.#connections.has(address) && this.#connections.size >= limits.connectionsMax)
-      this.keepOnly(new Set([...this.#connections.keys()].slice(-limits.connectionsMax / 2)));
-    const connection =
-      this.#connections.get(address) ??
-      new Connection(endpoint, this.#security, this.pin, this.#headers);
-    this.#connections.set(address, connection);
-    await connection.ready(call, wait).catch((cause: unknown) => {
+    const connection = this.#connections.get(address) ?? this.#add(address, endpoint);
+    try {
+      await connection.ready(call, wait);
+    } catch (cause) {
       const isDropped = !this.#isClosed && this.#connections.get(address) !== connection;
       if (!isDropped || call.signal?.aborted) throw cause;
       // The server moved or was removed while the call was waiting. Report UNAVAILABLE so that the call fails over.
@@ -48,7 +45,7 @@ export class ConnectionPool {
         cause,
         metadata: { reason: droppedConnection },
       });
-    });
+    }
     return connection;
   }
 
@@ -85,6 +82,14 @@ export class ConnectionPool {
     this.#isClosed = true;
     for (const connection of this.#connections.values()) connection.close();
     this.#connections.clear();
+  }
+
+  #add(address: string, endpoint: DialTarget): Connection {
+    if (this.#connections.size >= limits.connectionsMax)
+      this.keepOnly(new Set([...this.#connections.keys()].slice(-limits.connectionsMax / 2)));
+    const connection = new Connection(endpoint, this.#security, this.pin, this.#headers);
+    this.#connections.set(address, connection);
+    return connection;
   }
 }
 

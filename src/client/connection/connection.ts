@@ -344,7 +344,7 @@ function callHeaders(
   path: string,
   perfDeadline: number,
 ): OutgoingHttpHeaders {
-  const headers = {
+  const headers: OutgoingHttpHeaders = {
     ':method': 'POST',
     ':scheme': scheme,
     ':authority': authority,
@@ -352,8 +352,9 @@ function callHeaders(
     te: 'trailers',
     'content-type': 'application/grpc',
   };
-  if (perfDeadline === Number.POSITIVE_INFINITY) return headers;
-  return { ...headers, 'grpc-timeout': formatGrpcTimeout(Math.max(remainingMs(perfDeadline), 1)) };
+  if (perfDeadline !== Number.POSITIVE_INFINITY)
+    headers['grpc-timeout'] = formatGrpcTimeout(Math.max(remainingMs(perfDeadline), 1));
+  return headers;
 }
 
 /** Adds the token, if any, to the request headers. Returns a listener if they also ask for `tokenInfoHeader`. */

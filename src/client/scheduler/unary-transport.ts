@@ -22,7 +22,8 @@ export class UnaryTransport {
   }
 
   async operation(call: ScheduledCall, options: CallOptions): Promise<mokv.v1.IOperationResult> {
-    const { get, set, delete: deletion, ...others } = call.request.operation ?? {};
+    const { operation = {} } = call.request;
+    const { get, set, delete: deletion, touch, increment, txn, deleteRange } = operation;
     if (get) {
       const read = (connection: Connection, limits: CallLimits) =>
         connection.unary(kvService.get, get, limits);
@@ -30,7 +31,6 @@ export class UnaryTransport {
     }
     if (set) return { set: await this.write(kvService.set, set, call, options) };
     if (deletion) return { delete: await this.write(kvService.delete, deletion, call, options) };
-    const { touch, increment, txn, deleteRange } = others;
     if (touch) return { touch: await this.write(keysService.touch, touch, call, options) };
     if (increment)
       return { set: await this.write(keysService.increment, increment, call, options) };

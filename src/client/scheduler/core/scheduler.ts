@@ -72,8 +72,12 @@ export class Scheduler<Request> implements FlightOwner<Request> {
   /** Returns calls to send as RPCs of their own. Report each result with `succeed` or `fail`. */
   takeAlone(category: Category, nowMs: number): Call<Request>[] {
     const { inFlight, bytes } = this.#loads[category];
-    const room = { calls: limits.aloneMax - inFlight, bytes: limits.bytesMax - bytes };
-    const calls = this.#queue.take(category, { ...room, isOrdered: false });
+    const room = {
+      calls: limits.aloneMax - inFlight,
+      bytes: limits.bytesMax - bytes,
+      isOrdered: false,
+    };
+    const calls = this.#queue.take(category, room);
     for (const call of calls) this.#start(call, 'alone', nowMs);
     return calls;
   }
