@@ -18,9 +18,10 @@ export function stallProofClockForFile(): void {
     // Keep the fake `Date.now` itself, so that a test can step the wall clock by mocking it.
     const fakeNow = Date.now.bind(Date);
     const originMs = fakeNow() - performance.now();
-    const now = vi.spyOn(performance, 'now').mockImplementation(() => fakeNow() - originMs);
+    vi.spyOn(performance, 'now').mockImplementation(() => fakeNow() - originMs);
     return () => {
-      now.mockRestore();
+      // Also forgets spies on the fake timers, which a later file would otherwise restore in place of the real ones.
+      vi.restoreAllMocks();
       vi.useRealTimers();
     };
   });
