@@ -156,12 +156,17 @@ async function* splitIntoParts(
     const options = knownFields('an item', item, optionalFields);
     checkKey(key);
     const value = toValueBytes(item.value);
+    const size = Buffer.byteLength(key) + value.byteLength;
+    // A part with a large item in it could exceed a proxy's limit, although the item alone does not.
+    if (part.length > 0 && size > limits.partBytesMax / 2) {
+      yield part;
+      [part, bytes] = [[], 0];
+    }
     part.push(setRequest(key, value, options));
-    bytes += key.length + value.byteLength;
+    bytes += size;
     if (part.length < limits.partItemsMax && bytes < limits.partBytesMax) continue;
     yield part;
-    part = [];
-    bytes = 0;
+    [part, bytes] = [[], 0];
   }
   return part;
 }

@@ -70,6 +70,13 @@ describe.runIf(canRun('nginx', 'the test of gRPC behind a proxy', [nginx, '-v'])
       expect(await client.deleteRange({ prefix: 'app/' })).toMatchObject({ deleted: 300 });
     });
 
+    it('so does an import in which a large value follows a smaller one', async () => {
+      await client.import(
+        [30, 90].map((size) => ({ key: `app/${size}`, value: value.repeat(size) })),
+      );
+      expect(await client.deleteRange({ prefix: 'app/' })).toMatchObject({ deleted: 2 });
+    });
+
     it('so does mokv batch', async () => {
       const input = keys(300)
         .map((key) => `set ${key} ${value}\n`)
