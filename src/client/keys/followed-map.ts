@@ -301,5 +301,8 @@ function notify(emit: () => void): void {
 function loadTimeoutError(state: ClientState): MokvError {
   return state === 'ready'
     ? new MokvError('DEADLINE_EXCEEDED', 'timed out loading the keys', { hint: timeoutHint() })
-    : new MokvError('UNAVAILABLE', `timed out loading the keys: the cluster is ${state}`);
+    : new MokvError(
+        'UNAVAILABLE',
+        `timed out loading the keys: the cluster is ${state === 'idle' ? 'unreachable' : state}`,
+      );
 }

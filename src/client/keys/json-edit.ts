@@ -48,7 +48,9 @@ export class JsonEdit {
     throw valueError('CORRUPT', this.#key, 'has a duplicate name', 'replace the value with set');
   }
 
-  #trace(stored: unknown, before: unknown, old: unknown): Origin {
+  #trace(stored: unknown, decoded: unknown, old: unknown): Origin {
+    // A generated default, such as the current time, differs between the two decodings.
+    const before = stored === undefined && !isDeepStrictEqual(decoded, old) ? copyOf(old) : decoded;
     const fields = new Map<string, Origin>();
     if (isOpen(stored, before) && isOpen(before, old) && isOpen(old)) {
       for (const name of Object.keys({ ...stored, ...before }))
@@ -101,15 +103,26 @@ export class JsonEdit {
   }
 }
 
-/** Returns the first place where `actual` differs from `wanted`. It may have additional fields, such as defaults. */
-export function findMismatch(wanted: unknown, actual: unknown): Path | undefined {
-  if (wanted === undefined || isDeepStrictEqual(wanted, actual)) return undefined;
+/** Returns the first place where `actual` differs from `wanted`, except for what was not `written`, such as defaults. */
+export function findMismatch(wanted: unknown, actual: unknown, written: unknown): Path | undefined {
+  if (wanted === undefined || written === undefined || isDeepStrictEqual(wanted, actual))
+    return undefined;
   if (!isOpen(wanted) || !isOpen(actual, wanted)) return [];
   for (const name of Object.keys(wanted)) {
-    const path = findMismatch(wanted[name], ownValue(actual, name));
+    const path = findMismatch(
+      wanted[name],
+      ownValue(actual, name),
+      isOpen(written, wanted) ? ownValue(written, name) : written,
+    );
     if (path) return [name, ...path];
   }
   return Array.isArray(wanted) && wanted.length !== actual.length ? [] : undefined;
+}
+
+function copyOf(value: unknown): unknown {
+  if (!isOpen(value)) return value;
+  if (Array.isArray(value)) return value.map(copyOf);
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, copyOf(one)]));
 }
 
 /** Whether JSON writes the value property by property, and it is an array exactly if `like` is. */

@@ -28,6 +28,9 @@ export interface Codec<Value, Input = Value> {
 
 type Encoder<Value> = (value: Value) => string | Promise<string>;
 
+const schemaHint =
+  'the schema gets the value as JSON has it: a date is a string, and only an integer beyond 2^53 is a bigint';
+
 export const textCodec: Codec<string> = {
   encode: (value, key) => {
     if (typeof value !== 'string') throw mustBe('the value', 'a string', value);
@@ -69,9 +72,12 @@ export class JsonCodec<Value, Input> implements Codec<Value, Input> {
     return async (value) => {
       if (stored !== undefined && isDeepStrictEqual(value, before)) return stored;
       const text = edit?.apply(value) ?? stringifyValue(value);
-      const path = this.#schema && findMismatch(value, await this.#parse(text, key, 'USAGE'));
+      const path =
+        this.#schema &&
+        findMismatch(value, await this.#parse(text, key, 'USAGE'), parseValue(text));
       if (path === undefined) return text;
-      throw valueError('USAGE', key, `would be changed by the schema when it is read${at(path)}`);
+      const problem = `would be changed by the schema when it is read${at(path)}`;
+      throw valueError('USAGE', key, problem, "use set, which takes the schema's input");
     };
   }
 
@@ -81,7 +87,7 @@ export class JsonCodec<Value, Input> implements Codec<Value, Input> {
     if (this.#schema === undefined) return value as Value;
     // A schema's messages and exceptions may quote the value, so only the path is reported.
     const fail = (path: Path = []): never => {
-      throw valueError(code, key, `does not match the schema${at(path)}`);
+      throw valueError(code, key, `does not match the schema${at(path)}`, schemaHint);
     };
     const unwrap = (result: Validated<Value>): Value =>
       result.issues ? fail(result.issues[0]?.path) : result.value;

@@ -170,3 +170,14 @@ it('keeps writes and events in order with an asynchronous schema', async () => {
   slow.resolve();
   await expect.poll(() => seen).toEqual([4, 1, 5]);
 });
+
+it('updates a value whose schema generates a default, and stores that only if it was changed', async () => {
+  let count = 0;
+  const meta = z.object({ id: z.number() }).default(() => ({ id: (count += 1) }));
+  const view = node.kv.json('', z.object({ n: z.number(), meta }));
+  await view.set('a', { n: 1 });
+  await view.update('a', (old) => old && { ...old, n: 2 });
+  expect(await stored()).toBe('{"n":2}');
+  await view.update('a', (old) => old && Object.assign(old.meta, { id: 0 }) && old);
+  expect(await stored()).toBe('{"n":2,"meta":{"id":0}}');
+});
