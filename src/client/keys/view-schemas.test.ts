@@ -172,8 +172,7 @@ it('keeps writes and events in order with an asynchronous schema', async () => {
 });
 
 it('updates a value whose schema generates a default, and stores that only if it was changed', async () => {
-  let count = 0;
-  const meta = z.object({ id: z.number() }).default(() => ({ id: (count += 1) }));
+  const meta = z.object({ id: z.number() }).default(() => ({ id: Math.random() + 1 }));
   const view = node.kv.json('', z.object({ n: z.number(), meta }));
   await view.set('a', { n: 1 });
   await view.update('a', (old) => old && { ...old, n: 2 });
