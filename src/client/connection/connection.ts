@@ -5,6 +5,7 @@ import { keysService, type Method } from '../../api/services.ts';
 import { isFromMokvServer } from '../../api/status.ts';
 import { tokenInfoHeader } from '../../api/token-header.ts';
 import { within } from '../../shared/async/within.ts';
+import { ChurningMap } from '../../shared/churning-map.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { formatHostPort } from '../../shared/net/host-port.ts';
 import { type DialTarget, resolver } from '../../shared/net/resolver.ts';
@@ -55,7 +56,7 @@ export class Connection {
   readonly #pin: ClusterPin;
   readonly #headers: OutgoingHttpHeaders;
   readonly #subchannel: Subchannel;
-  readonly #calls = new Set<{ cancel(): void }>();
+  readonly #calls = new ChurningMap<object, { cancel(): void }>();
   readonly #closing = new AbortController();
   /**
    * The in-progress diagnosis of a connection failure. Shared by all waiting calls, because it opens its own
@@ -207,7 +208,7 @@ export class Connection {
   /** Closes the connection and fails its in-flight calls with CANCELLED. */
   close(): void {
     this.#closing.abort();
-    for (const call of this.#calls) call.cancel();
+    for (const call of this.#calls.values()) call.cancel();
     this.#subchannel.close();
   }
 
@@ -270,7 +271,7 @@ export class Connection {
         listener.ended(failure);
       },
     });
-    this.#calls.add(call);
+    this.#calls.set(call, call);
     if (onTokenInfo !== undefined) {
       stream.prependOnceListener('response', ({ [tokenInfoHeader]: info }) => {
         if (typeof info === 'string') onTokenInfo(info);

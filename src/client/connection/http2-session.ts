@@ -133,10 +133,10 @@ export class Http2Session {
     this.longLivedStreams += longLived;
     this.#streams += 1;
     if (this.#streams === 1) this.#socket.ref();
-    stream.once('error', (error: NodeJS.ErrnoException) => {
+    stream.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'ERR_HTTP2_OUT_OF_STREAMS') this.retire();
     });
-    stream.once('close', () => {
+    stream.on('close', () => {
       this.#watches.delete(stream);
       this.longLivedStreams -= longLived;
       this.#streams -= 1;

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { ChurningMap } from '../../shared/churning-map.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { AttemptControl } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
@@ -64,7 +65,7 @@ export class StallMonitor {
   readonly #table: ServerTable;
   readonly #connections: ConnectionPool;
   readonly #discovery: ServerDiscovery;
-  readonly #attempts = new Set<MonitoredAttempt>();
+  readonly #attempts = new ChurningMap<MonitoredAttempt, MonitoredAttempt>();
   readonly #probes = new Map<string, Probe>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -105,12 +106,12 @@ export class StallMonitor {
   }
 
   #add(attempt: MonitoredAttempt): void {
-    this.#attempts.add(attempt);
+    this.#attempts.set(attempt, attempt);
     this.#timer ??= setInterval(() => this.#step(), limits.stepMs).unref();
   }
 
   #step(): void {
-    for (const attempt of this.#attempts) {
+    for (const attempt of this.#attempts.values()) {
       attempt.idleMs += limits.stepMs;
       if (attempt.idleMs >= limits.stallMs) this.#check(attempt);
     }
@@ -160,7 +161,9 @@ export class StallMonitor {
       const connection = this.#connections.get(address);
       const isSilent = probe.own === undefined && connection?.bytesRead === bytesRead;
       silentMs = isSilent ? silentMs + limits.stepMs : 0;
-      const attempts = [...this.#attempts].filter((attempt) => attempt.address === address);
+      const attempts = [...this.#attempts.values()].filter(
+        (attempt) => attempt.address === address,
+      );
       const verdict = classifyStall({
         address,
         forwards: connection?.session?.forwards ?? false,

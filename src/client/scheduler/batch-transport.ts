@@ -23,8 +23,6 @@ import {
 const limits = {
   /** The most that a server accepts in one message. */
   operationsMax: 1000,
-  /** Below the 1 MiB that nginx allows by default. */
-  bytesMax: 2 * schedulerLimits.flightBytesMax,
 } as const;
 
 /** One operation in a batch. `requestId` is set if the caller supplied one for a write. */
@@ -119,7 +117,7 @@ function* splitIntoMessages(parts: readonly ScheduledCall[]): Generator<Schedule
     bytes += part.scope.bytes;
     if (
       message.length === limits.operationsMax ||
-      (message.length > 0 && bytes > limits.bytesMax)
+      (message.length > 0 && bytes > schedulerLimits.rpcBytesMax)
     ) {
       yield message;
       message = [];

@@ -22,7 +22,7 @@ export interface Request {
 
 export type ScheduledCall = Call<Request>;
 
-/** Creates the call for an operation. One that is too large to share a message gets an RPC of its own. */
+/** Creates the call for an operation. One that would take up most of a stream gets an RPC of its own. */
 export function operationCall(
   request: Request & { readonly operation: mokv.v1.IOperation },
   requestId: RequestId | undefined,
@@ -30,7 +30,8 @@ export function operationCall(
 ): ScheduledCall {
   const { operation } = request;
   const scope = scopeOf(operation);
-  const category: Category = scope.bytes > schedulerLimits.flightBytesMax ? 'request' : 'operation';
+  const category: Category =
+    scope.bytes > schedulerLimits.rpcBytesMax / 2 ? 'request' : 'operation';
   const call = new Call<Request>(category, scope, request, caller);
   call.chosenId = requestId;
   call.needsId = hasIncrement(operation);

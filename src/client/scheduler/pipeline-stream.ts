@@ -6,7 +6,7 @@ import { FailedCall } from '../connection/call-status.ts';
 import { isClusterIdRejection } from '../connection/cluster-pin.ts';
 import type { Connection } from '../connection/connection.ts';
 import type { OpenCall } from '../connection/open-call.ts';
-import { toCallError, toReadError, unknownOutcome } from '../routing/call-errors.ts';
+import { toReadError, unknownOutcome } from '../routing/call-errors.ts';
 import { report } from './batch-transport.ts';
 import type { Flight } from './core/flight.ts';
 import { limits as schedulerLimits } from './core/scheduler.ts';
@@ -39,7 +39,7 @@ export class PipelineStream {
   readonly #forwarding: Connection['session'];
   /** By the ID of their first operation. */
   readonly #flights = new Map<number, Flight<Request>>();
-  #isRetired = false;
+  #state: 'open' | 'retired' | 'closed' = 'open';
   #nextId = 0;
   #sentBytes = 0;
   readonly #openedMs = performance.now();
@@ -54,30 +54,32 @@ export class PipelineStream {
       keysService.pipeline,
       {
         message: ({ results }) => this.#handleResults(results),
-        ended: (failure) =>
+        ended: (failure) => {
+          if (this.#state === 'closed') return;
           this.#close(
-            failure === undefined
-              ? new MokvError('UNAVAILABLE', 'the server closed the pipeline')
-              : toCallError(failure, toReadError),
-          ),
+            failure
+              ? toReadError(failure)
+              : new MokvError('UNAVAILABLE', 'the server closed the pipeline'),
+          );
+        },
       },
       control,
     );
   }
 
   get isOpen(): boolean {
-    return !this.#call.isFinished && this.rejection === undefined;
+    return this.#state === 'open' && this.rejection === undefined;
   }
 
   get isIdle(): boolean {
     return this.#flights.size === 0;
   }
 
-  /** Whether later flights need a new stream. */
-  get isSpent(): boolean {
+  /** How much more the stream may carry. 0 once it should be replaced. */
+  get roomBytes(): number {
     const isLeaderReachable = this.#forwarding?.forwards === false;
     const isOld = (this.#respondedMs ?? 0) - this.#openedMs > limits.ageMsMax;
-    return isLeaderReachable || isOld || this.#sentBytes > schedulerLimits.flightBytesMax;
+    return isLeaderReachable || isOld ? 0 : schedulerLimits.rpcBytesMax - this.#sentBytes;
   }
 
   send(flight: Flight<Request>): void {
@@ -93,7 +95,7 @@ export class PipelineStream {
 
   /** Closes the stream once its flights are over. */
   retire(): void {
-    this.#isRetired = true;
+    this.#state = 'retired';
     if (this.isIdle) this.#close(undefined);
   }
 
@@ -117,7 +119,7 @@ export class PipelineStream {
       this.rejection ??= flight.failure;
       if (flight.isOver) this.#flights.delete(first);
     }
-    if (this.isIdle && (!this.isOpen || this.#isRetired)) this.#close(this.rejection);
+    if (this.isIdle && !this.isOpen) this.#close(this.rejection);
     this.#onResponse();
   }
 
@@ -131,6 +133,7 @@ export class PipelineStream {
   }
 
   #close(failure: MokvError | undefined): void {
+    this.#state = 'closed';
     if (failure === undefined) this.#ended.resolve();
     else {
       this.#ended.reject(failure);

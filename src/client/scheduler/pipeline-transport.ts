@@ -72,12 +72,14 @@ export class PipelineTransport {
   /** Sends the ready operations, for which it opens a stream if necessary. */
   send(): void {
     const { stream } = this;
-    while (stream?.isOpen && !stream.isSpent) {
-      const flight = this.#scheduler.takeFlight(performance.now(), readSignal);
+    for (;;) {
+      const next = this.#scheduler.firstReady('operation');
+      if (next === undefined || this.#state.type === 'connecting') return;
+      if (!stream?.isOpen || next.scope.bytes > stream.roomBytes) break;
+      const flight = this.#scheduler.takeFlight(stream.roomBytes, performance.now(), readSignal);
       if (flight === undefined) return;
       stream.send(flight);
     }
-    if (this.#state.type === 'connecting' || !this.#scheduler.firstReady('operation')) return;
     if (stream && !(stream.isOpen && (stream.isIdle || this.#isWorking))) return;
     stream?.retire();
     void this.#serve();

@@ -69,7 +69,7 @@ describe('many concurrent calls', () => {
 it('orders every kind of write with the other calls on its keys', async () => {
   const client = context.client();
   const value = async () => `${(await client.find('a/k'))?.value}`;
-  const large = 'x'.repeat(limits.flightBytesMax);
+  const large = 'x'.repeat(limits.rpcBytesMax);
   const calls = [
     [client.set('a/k', '1'), value()],
     [client.txn({ success: [set('b', '2'), set('a/k', '2')] }), value()],

@@ -183,7 +183,7 @@ export class ScheduledCalls extends RoutedCalls {
         (result) => {
           if (category === 'operation' && !call.scope.isRead) this.#pipeline?.streak.extend();
           scheduler.succeed(call, result);
-          if (scheduler.count() > 0) this.#flushSoon();
+          if (scheduler.hasReady) this.#flushSoon();
         },
         (error: unknown) => {
           scheduler.fail(call, error);

@@ -83,7 +83,7 @@ export class ModelClient {
       else this.#sendUnary(call);
     }
     const check = (): void => void (this.#rng.chance(0.01) && this.cancel());
-    const flight = isStreamed ? this.scheduler.takeFlight(this.nowMs, check) : undefined;
+    const flight = isStreamed ? this.scheduler.takeFlight(500_000, this.nowMs, check) : undefined;
     if (flight) this.#fly(flight, () => undefined);
   }
 

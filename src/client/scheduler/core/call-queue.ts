@@ -29,6 +29,11 @@ export class CallQueue<Request> {
   #sorted = 0;
   #takes = 0;
 
+  get hasReady(): boolean {
+    const { operation, request, lease } = this.#ready;
+    return (operation.first ?? request.first ?? lease.first) !== undefined;
+  }
+
   /** The call that `take` would return first. */
   first(category: Category): Call<Request> | undefined {
     return this.#ready[category].first;

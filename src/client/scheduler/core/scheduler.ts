@@ -12,8 +12,8 @@ export const limits = {
   aloneMax: 112,
   bytesMax: 8 * 1024 * 1024,
   flightCallsMax: 512,
-  /** A stream is replaced once it has carried this much, so it stays below the 1 MiB that nginx allows by default. */
-  flightBytesMax: 500_000,
+  /** For all messages of one RPC. nginx allows 1 MiB by default. */
+  rpcBytesMax: 1_000_000,
 } as const;
 
 /** The calls of one category. */
@@ -58,6 +58,10 @@ export class Scheduler<Request> implements FlightOwner<Request> {
     return this.#queue.first(category);
   }
 
+  get hasReady(): boolean {
+    return this.#queue.hasReady;
+  }
+
   add(call: Call<Request>, nowMs: number): void {
     const load = this.#loads[call.category];
     if (load.unsettled === 0) load.silentMs = 0;
@@ -83,11 +87,15 @@ export class Scheduler<Request> implements FlightOwner<Request> {
   }
 
   /** Returns the next message of a stream. `check` is each call's last chance to be cancelled before it is sent. */
-  takeFlight(nowMs: number, check: (call: Call<Request>) => void): Flight<Request> | undefined {
+  takeFlight(
+    bytesMax: number,
+    nowMs: number,
+    check: (call: Call<Request>) => void,
+  ): Flight<Request> | undefined {
     const { inFlight, bytes } = this.#loads.operation;
     if (bytes >= limits.bytesMax) return undefined;
     const count = Math.min(limits.streamedMax - inFlight, limits.flightCallsMax);
-    const room = { calls: count, bytes: limits.flightBytesMax, isOrdered: true };
+    const room = { calls: count, bytes: bytesMax, isOrdered: true };
     const taken = this.#queue.take('operation', room);
     for (const call of taken) check(call);
     const calls = taken.filter(({ state }) => state === 'waiting');
