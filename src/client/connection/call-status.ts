@@ -39,9 +39,8 @@ export class FailedCall extends Error implements GrpcStatusError {
   }
 }
 
-export function cancelledError(): FailedCall {
-  return new FailedCall(statusCodes.CANCELLED, 'interrupted', 'caller');
-}
+/** Shared, because every stream ends this way, and capturing a stack costs as much as a call. */
+export const cancelledError = new FailedCall(statusCodes.CANCELLED, 'interrupted', 'caller');
 
 export function deadlineError(): FailedCall {
   return new FailedCall(statusCodes.DEADLINE_EXCEEDED, 'no response before the deadline', 'caller');

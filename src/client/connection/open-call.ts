@@ -170,7 +170,7 @@ export class OpenCall<RequestShape, Response> {
 
   /** Fails the call with CANCELLED, unless it has already finished. */
   cancel(): void {
-    if (!this.#isFinished) this.#end(cancelledError());
+    this.#end(cancelledError);
   }
 
   /** Fails the call as if the connection were lost. Any response is discarded, and the call may have taken effect. */

@@ -122,7 +122,7 @@ async function withinLimits<Result>(
   const expire = async (): Promise<never> => {
     while (performance.now() < perfDeadline) {
       const ms = Math.min(perfDeadline - performance.now(), timerMsMax);
-      await calls.pause(ms, waiting.signal).catch(() => Promise.reject(cancelledError()));
+      await calls.pause(ms, waiting.signal).catch(() => Promise.reject(cancelledError));
     }
     throw deadlineError();
   };
