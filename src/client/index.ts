@@ -33,6 +33,5 @@ export type * from './kv-api.ts';
 export type { ClientOptions, KvClient } from './kv-client.ts';
 export { campaign, type ElectedLeader, type Leadership, observe } from './locks/election.ts';
 export { type HeldLock, lock, type PlaceOptions, tryLock } from './locks/lock.ts';
-export type { RegisterOptions, Registration } from './locks/registration.ts';
 export type { ClientState } from './routing/client-state.ts';
 export type { AttemptTrace } from './routing/routing-options.ts';

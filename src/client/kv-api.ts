@@ -473,6 +473,22 @@ export interface SessionsResult {
   readonly total: number;
 }
 
+/** The timeout covers the first write. `onOutOfTouch` means that the key may be gone, and `onInTouch` that it is back. */
+export interface RegisterOptions extends CallOptions, ContactListeners {
+  /** How long the key remains if the process crashes. Defaults to 10 s. */
+  readonly ttlMs?: number | undefined;
+  /** Closes the registration. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface Registration extends AsyncDisposable {
+  readonly key: string;
+  /** False between `onOutOfTouch` and `onInTouch`, and after closing. */
+  readonly isRegistered: boolean;
+  /** Removes the key. If the cluster is unreachable, resolves after 2 s and leaves the key to expire. */
+  close(): Promise<void>;
+}
+
 /** The subset of client methods that `KvView` depends on. */
 export interface KeyCalls {
   readonly state: ClientState;

@@ -51,6 +51,8 @@ import type {
   NodeCallOptions,
   Outcome,
   RangeOptions,
+  RegisterOptions,
+  Registration,
   RequestId,
   RequestOptions,
   ServerInfo,
@@ -59,7 +61,7 @@ import type {
   WatchOptions,
 } from './kv-api.ts';
 import { type Confirmation, confirm, keepLeaseAlive, untilRollback } from './locks/lease-keeper.ts';
-import { type RegisterOptions, type Registration, register } from './locks/registration.ts';
+import { register } from './locks/registration.ts';
 import { callKinds } from './routing/call-kinds.ts';
 import type { ClientState } from './routing/client-state.ts';
 import type { PinSource } from './routing/cluster-succession.ts';

@@ -8,8 +8,15 @@ import { orFailure, wrapError } from '../../shared/failures.ts';
 import { isMarker, type TypedKey } from '../../shared/keys/value-type.ts';
 import { timerMsMax } from '../connection/call-limits.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
-import type { Bytes, ContactListeners, Item, KeyCalls, WatchMessage } from '../kv-api.ts';
-import type { RegisterOptions, Registration } from '../locks/registration.ts';
+import type {
+  Bytes,
+  ContactListeners,
+  Item,
+  KeyCalls,
+  RegisterOptions,
+  Registration,
+  WatchMessage,
+} from '../kv-api.ts';
 import { timeoutHint } from '../routing/call-errors.ts';
 import type { ClientState } from '../routing/client-state.ts';
 import { followRange } from './follow-range.ts';

@@ -43,6 +43,7 @@ import type {
   WriteOptions,
 } from '../kv-api.ts';
 import { callKinds, readKind } from '../routing/call-kinds.ts';
+import { withNote } from '../scheduler/operation.ts';
 import type { ScheduledCalls } from '../scheduler/scheduled-calls.ts';
 import { importItems } from './import-items.ts';
 import {
@@ -61,7 +62,6 @@ import {
   toTxnResult,
   touchRequest,
   txnRequest,
-  withNote,
 } from './kv-messages.ts';
 import { countRange, readAll, readRange } from './read-range.ts';
 import { stoppable } from './stoppable.ts';

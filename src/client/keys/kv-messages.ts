@@ -17,7 +17,6 @@ import type {
   ItemRead,
   KeyRange,
   LeaseInfo,
-  NoteOptions,
   OperationResult,
   Outcome,
   RangeEntry,
@@ -366,34 +365,6 @@ function toPreviousItem(previous: api.IItem | null | undefined): Item | undefine
 }
 
 /** Attaches the request ID, if any, to the operation. */
-export function withRequestId(
-  operation: mokv.v1.IOperation,
-  requestId: api.IRequestId | undefined,
-): mokv.v1.IOperation {
-  return requestId === undefined ? operation : withFields(operation, { requestId });
-}
-
-export function withNote(
-  operation: mokv.v1.IOperation,
-  { note, changeset }: NoteOptions,
-): mokv.v1.IOperation {
-  if (!note && !changeset) return operation;
-  return withFields(operation, { note: note || null, changeset: changeset || null });
-}
-
-function withFields(
-  operation: mokv.v1.IOperation,
-  fields: Pick<api.ISetRequest, 'requestId' | 'note' | 'changeset'>,
-): mokv.v1.IOperation {
-  const { set, delete: deletion, deleteRange, touch, increment, txn } = operation;
-  if (set) return { ...operation, set: { ...set, ...fields } };
-  if (deletion) return { ...operation, delete: { ...deletion, ...fields } };
-  if (deleteRange) return { deleteRange: { ...deleteRange, ...fields } };
-  if (touch) return { touch: { ...touch, ...fields } };
-  if (increment) return { increment: { ...increment, ...fields } };
-  return txn ? { txn: { ...txn, ...fields } } : operation;
-}
-
 export function toWatchEvent({ type, item, previous, expired }: mokv.v1.IWatchEvent): WatchEvent {
   const before = toPreviousItem(previous);
   const { key, modRevision } = item ?? {};

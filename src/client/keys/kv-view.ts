@@ -16,10 +16,11 @@ import type {
   NoteOptions,
   RangeOptions,
   ReadOptions,
+  RegisterOptions,
+  Registration,
   SetOptions,
   SetResult,
 } from '../kv-api.ts';
-import type { RegisterOptions, Registration } from '../locks/registration.ts';
 import { FollowedMap, type FollowOptions, type ViewClient } from './followed-map.ts';
 import { stoppable } from './stoppable.ts';
 import type { Codec } from './value-codec.ts';

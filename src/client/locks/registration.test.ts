@@ -3,8 +3,8 @@ import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 import { startNodeToRollBack } from '../../../test/support/client/rolled-back-node.ts';
 import { stallProofClockForFile } from '../../../test/support/stall-proof-clock.ts';
 import { MokvError } from '../../shared/errors.ts';
+import type { RegisterOptions } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
-import type { RegisterOptions } from './registration.ts';
 
 stallProofClockForFile();
 

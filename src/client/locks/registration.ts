@@ -10,10 +10,11 @@ import type {
   Bytes,
   CallOptions,
   Condition,
-  ContactListeners,
   GrantedLease,
   Item,
   KeyCalls,
+  RegisterOptions,
+  Registration,
 } from '../kv-api.ts';
 import { isOutage } from '../routing/call-errors.ts';
 import { keyLostError } from './lock-errors.ts';
@@ -26,22 +27,6 @@ const limits = {
   /** Timeout for revoking the lease, so an unreachable cluster doesn't block shutdown. */
   revokeMs: 2000,
 } as const;
-
-/** The timeout covers the first write. `onOutOfTouch` means that the key may be gone, and `onInTouch` that it is back. */
-export interface RegisterOptions extends CallOptions, ContactListeners {
-  /** How long the key remains if the process crashes. Defaults to 10 s. */
-  readonly ttlMs?: number | undefined;
-  /** Closes the registration. */
-  readonly signal?: AbortSignal | undefined;
-}
-
-export interface Registration extends AsyncDisposable {
-  readonly key: string;
-  /** False between `onOutOfTouch` and `onInTouch`, and after closing. */
-  readonly isRegistered: boolean;
-  /** Removes the key. If the cluster is unreachable, resolves after 2 s and leaves the key to expire. */
-  close(): Promise<void>;
-}
 
 interface LeaseCalls extends KeyCalls {
   grantLease(ttlMs: number, options: CallOptions): Promise<GrantedLease>;

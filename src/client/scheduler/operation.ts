@@ -1,6 +1,5 @@
-import { mokv } from '../../api/gen/messages.js';
-import { withRequestId } from '../keys/kv-messages.ts';
-import type { CallOptions, RequestId } from '../kv-api.ts';
+import { type api, mokv } from '../../api/gen/messages.js';
+import type { CallOptions, NoteOptions, RequestId } from '../kv-api.ts';
 import { Call, type Caller, type Category, type Scope } from './core/call.ts';
 import { limits as schedulerLimits } from './core/scheduler.ts';
 
@@ -43,7 +42,28 @@ export function messageOf({
   request: { operation = {} },
   sentId,
 }: ScheduledCall): mokv.v1.IOperation {
-  return withRequestId(operation, sentId);
+  return sentId === undefined ? operation : withFields(operation, { requestId: sentId });
+}
+
+export function withNote(
+  operation: mokv.v1.IOperation,
+  { note, changeset }: NoteOptions,
+): mokv.v1.IOperation {
+  if (!note && !changeset) return operation;
+  return withFields(operation, { note: note || null, changeset: changeset || null });
+}
+
+function withFields(
+  operation: mokv.v1.IOperation,
+  fields: Pick<api.ISetRequest, 'requestId' | 'note' | 'changeset'>,
+): mokv.v1.IOperation {
+  const { set, delete: deletion, deleteRange, touch, increment, txn } = operation;
+  if (set) return { ...operation, set: { ...set, ...fields } };
+  if (deletion) return { ...operation, delete: { ...deletion, ...fields } };
+  if (deleteRange) return { deleteRange: { ...deleteRange, ...fields } };
+  if (touch) return { touch: { ...touch, ...fields } };
+  if (increment) return { increment: { ...increment, ...fields } };
+  return txn ? { txn: { ...txn, ...fields } } : operation;
 }
 
 export function joinScopes(scopes: readonly Scope[]): Scope {
