@@ -115,7 +115,13 @@ function createHome(): string {
   mkdirSync(join(home, 'node_modules'));
   mkdirSync(join(home, 'programs'));
   symlinkSync(resolve('.'), join(home, 'node_modules/mokv'));
-  for (const path of ['bin', 'example', 'node_modules/@grpc', 'node_modules/@types']) {
+  for (const path of [
+    'bin',
+    'example',
+    'node_modules/@grpc',
+    'node_modules/@types',
+    'node_modules/zod',
+  ]) {
     symlinkSync(resolve(path), join(home, path));
   }
   writeFileSync(join(home, 'package.json'), '{ "type": "module" }');
