@@ -279,11 +279,15 @@ const methods = {
 
 export type Method = keyof typeof methods;
 
+/** A default that needs no validation, for the methods that are called most often. */
+export const noOptions = Object.freeze({});
+
 /** Validates the options and returns only those that the method supports. `deadline` becomes `perfDeadline`. */
 export function validateOptions<Given extends object>(
   method: Method,
   given: Given,
 ): Partial<Given> {
+  if (given === noOptions) return given;
   const { known, refused: rejected } = methods[method];
   const options = knownFields('the options', given, known);
   const name = findActiveField(given, rejected);

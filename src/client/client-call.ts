@@ -39,7 +39,7 @@ export function keyCall<Options extends CallOptions, Result>(
   given: Options,
   run: (options: Partial<Options>) => Promise<Result>,
 ): Promise<Result> {
-  return clientCall({ method, key }, given, async (options) => {
+  return clientCall({ method, key }, given, (options) => {
     checkKey(key);
     return run(options);
   });

@@ -7,6 +7,7 @@ import {
   isAmount,
   isDuration,
   isList,
+  noOptions,
   validateDeleteRange,
   validateOptions,
   validateRange,
@@ -75,12 +76,12 @@ export class KeyClient {
   }
 
   /** Reads a key. Reads are linearizable by default. Rejects with NOT_FOUND if the key does not exist. */
-  get(key: string, options: ReadOptions = {}): Promise<ItemRead> {
+  get(key: string, options: ReadOptions = noOptions): Promise<ItemRead> {
     return keyCall('get', key, options, (call) => this.#get(key, call));
   }
 
   /** Like `get`, but resolves with undefined if the key does not exist. */
-  find(key: string, options: ReadOptions = {}): Promise<ItemRead | undefined> {
+  find(key: string, options: ReadOptions = noOptions): Promise<ItemRead | undefined> {
     return keyCall('find', key, options, async (call) => {
       try {
         return await this.#get(key, call);
@@ -92,7 +93,7 @@ export class KeyClient {
   }
 
   /** Sets a key. Resolves once a majority of voters has persisted the write. */
-  set(key: string, value: Bytes, options: SetOptions<Bytes> = {}): Promise<SetResult> {
+  set(key: string, value: Bytes, options: SetOptions<Bytes> = noOptions): Promise<SetResult> {
     return keyCall('set', key, options, async (call) => {
       if (call.leaseId) this.#calls.rollbacks.signalOf(call.leaseId).throwIfAborted();
       const operation = withNote({ set: setRequest(key, value, call) }, call);
@@ -101,7 +102,7 @@ export class KeyClient {
   }
 
   /** Deletes a key. Succeeds even if the key does not exist. */
-  delete(key: string, options: DeleteOptions<Bytes> = {}): Promise<DeleteResult> {
+  delete(key: string, options: DeleteOptions<Bytes> = noOptions): Promise<DeleteResult> {
     return keyCall('delete', key, options, async (call) => {
       const operation = withNote({ delete: deleteRequest(key, call) }, call);
       return toDeleteResult((await this.#calls.operate(operation, call)).delete ?? {});

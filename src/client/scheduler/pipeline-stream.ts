@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
+import { ChurningMap } from '../../shared/churning-map.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type { AttemptControl } from '../connection/call-limits.ts';
 import { FailedCall } from '../connection/call-status.ts';
@@ -38,7 +39,7 @@ export class PipelineStream {
   /** The stream's HTTP/2 session, if the server is a follower that forwards the operations to the leader. */
   readonly #forwarding: Connection['session'];
   /** By the ID of their first operation. */
-  readonly #flights = new Map<number, Flight<Request>>();
+  readonly #flights = new ChurningMap<number, Flight<Request>>();
   #state: 'open' | 'retired' | 'closed' = 'open';
   #nextId = 0;
   #sentBytes = 0;

@@ -128,7 +128,10 @@ export class CallQueue<Request> {
     call.list?.remove(call);
   }
 
-  #unlink({ key, earlier, later }: KeyLink<Request>): void {
+  #unlink(link: KeyLink<Request>): void {
+    const { key, earlier, later } = link;
+    // Once in the old generation, a finished link would keep all later ones alive until a full collection.
+    link.later = undefined;
     if (earlier !== undefined) earlier.later = later;
     if (later === undefined) {
       if (earlier === undefined) this.#lastByKey.delete(key);
