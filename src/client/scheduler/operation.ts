@@ -71,6 +71,7 @@ export function joinScopes(scopes: readonly Scope[]): Scope {
     keys: [...new Set(scopes.flatMap(({ keys }) => keys))],
     prefixes: [...new Set(scopes.flatMap(({ prefixes }) => prefixes))],
     isRead: scopes.every(({ isRead }) => isRead),
+    growth: scopes.reduce((most, { growth }) => Math.max(most, growth), 0),
     bytes: scopes.reduce((sum, { bytes }) => sum + bytes, 0),
   };
 }
@@ -80,10 +81,18 @@ const none: readonly string[] = [];
 function scopeOf(operation: mokv.v1.IOperation): Scope {
   const { get, set, delete: deletion, touch, increment, deleteRange, txn } = operation;
   const bytes = bytesOf(operation) + limits.overheadBytes;
+  const growth = set ? 2 : Number(Boolean(touch));
   const single = get ?? set ?? deletion ?? touch ?? increment;
-  if (single) return { keys: [single.key ?? ''], prefixes: none, isRead: Boolean(get), bytes };
+  if (single)
+    return { keys: [single.key ?? ''], prefixes: none, isRead: Boolean(get), growth, bytes };
   if (!txn)
-    return { keys: none, prefixes: [deleteRange?.range?.prefix ?? ''], isRead: false, bytes };
+    return {
+      keys: none,
+      prefixes: [deleteRange?.range?.prefix ?? ''],
+      isRead: false,
+      growth,
+      bytes,
+    };
   const compared = (txn.compares ?? []).map(({ key }) => ({ get: { key: key ?? '' } }));
   const steps = [...compared, ...(txn.success ?? []), ...(txn.failure ?? [])];
   return { ...joinScopes(steps.map(scopeOf)), isRead: false, bytes };

@@ -43,6 +43,17 @@ it('fails a batched read whose response was lost, if a retry would see a later w
   ]);
 });
 
+it('does not resend a set that a full store may have rejected before a delete', async () => {
+  const client = context.client([0, 1]);
+  await client.set('a', '1');
+  context.cluster.successor = context.server(1);
+  context.server(0).behavior = () => 'crash';
+  expect(await client.batch([set('a', '2'), { type: 'delete', key: 'a' }])).toMatchObject([
+    { error: { code: 'OUTCOME_UNKNOWN' } },
+    { type: 'delete' },
+  ]);
+});
+
 describe('after a pipeline was rejected', () => {
   /** Rejects every pipeline, and the first unary write. */
   function rejectingClient() {

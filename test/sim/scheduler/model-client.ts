@@ -99,6 +99,7 @@ export class ModelClient {
       keys: [...new Set(Array.from({ length: count }, () => rng.pick(keys)))],
       prefixes: kind === 'range' ? [rng.pick(['a/', 'b/', ''])] : [],
       isRead: kind === 'get',
+      growth: rng.pick([0, 1, 2, 2]),
       bytes: rng.magnitude(100, 400_000),
     });
     call.needsId = rng.chance(0.1);

@@ -16,7 +16,7 @@ export interface Sent {
 /** A read's result lists the writes that it saw. */
 export type Answer = readonly number[] | MokvError;
 
-type Role = 'leader' | 'follower' | 'deposed' | 'elected' | 'without ids' | 'overloaded';
+type Role = 'leader' | 'follower' | 'deposed' | 'elected' | 'without ids' | 'overloaded' | 'full';
 
 export function keysOf({ keys: own, prefixes }: Scope): string[] {
   return keys.filter((key) => own.includes(key) || prefixes.some((one) => key.startsWith(one)));
@@ -45,7 +45,7 @@ export class ModelCluster {
    * one sends the rejection before that one is committed. `isHeard` is false if the client has stopped listening.
    */
   run(message: readonly Sent[], isHeard: boolean): { answers: Answer[]; sure: number } {
-    const faults: Role[] = ['follower', 'deposed', 'without ids', 'overloaded'];
+    const faults: Role[] = ['follower', 'deposed', 'without ids', 'overloaded', 'full'];
     if (isHeard) faults.push('elected');
     const role = this.#rng.chance(this.faultRate) ? this.#rng.pick(faults) : 'leader';
     const [turn = 0, logged = 0] = [0, 0].map(() => this.#rng.integer(0, message.length));
@@ -59,6 +59,7 @@ export class ModelCluster {
     };
     const answers = message.map((sent, position) => {
       if (sent.scope.isRead) return this.#read(sent, role);
+      if (role === 'full' && sent.scope.growth > turn % 2) return failure('RESOURCE_EXHAUSTED');
       const code = rejections[role]?.[position < turn ? 0 : 1];
       if (code === 'OUTCOME_UNKNOWN' && position < logged) this.#write(sent);
       return code === undefined ? this.#write(sent) : failure(code);

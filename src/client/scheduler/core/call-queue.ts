@@ -1,5 +1,12 @@
 import { ChurningMap } from '../../../shared/churning-map.ts';
-import { type Call, CallList, type Category, hasPrefixOf, type KeyLink } from './call.ts';
+import {
+  type Call,
+  CallList,
+  type Category,
+  canResendInOrder,
+  hasPrefixOf,
+  type KeyLink,
+} from './call.ts';
 
 const limits = {
   /** How many calls are sorted by key. This bounds the cost of finding the keys in a range. */
@@ -15,7 +22,7 @@ export interface Room {
 
 /**
  * Orders the calls on each key. A call is ready once all earlier calls on its keys are done, and may also be taken
- * together with them. A write is never taken with an earlier read, which would see the write if it had to be retried.
+ * together with them, provided that they could be resent together.
  */
 export class CallQueue<Request> {
   readonly #ready: Readonly<Record<Category, CallList<Request>>> = {
@@ -91,7 +98,8 @@ export class CallQueue<Request> {
     for (let { link } = call; link !== undefined; link = link.sibling) {
       const earlier = link.earlier?.call;
       if (earlier === undefined) continue;
-      const mayFollow = earlier.scope.isRead ? call.scope.isRead : isOrdered;
+      const mayFollow =
+        canResendInOrder(earlier.scope, call.scope) && (isOrdered || earlier.scope.isRead);
       if (earlier.take !== this.#takes || !mayFollow) return false;
     }
     return true;

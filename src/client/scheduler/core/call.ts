@@ -35,11 +35,13 @@ export interface Scope {
   readonly keys: readonly string[];
   readonly prefixes: readonly string[];
   readonly isRead: boolean;
+  /** Whether it adds data, which a full store rejects: never (0), only under a retention rule (1) or always (2). */
+  readonly growth: number;
   /** An upper bound on the size of the request. */
   readonly bytes: number;
 }
 
-export const noKeys: Scope = { keys: [], prefixes: [], isRead: false, bytes: 0 };
+export const noKeys: Scope = { keys: [], prefixes: [], isRead: false, growth: 0, bytes: 0 };
 
 /** A call's place among the unfinished calls on one key. */
 export interface KeyLink<Request> {
@@ -95,6 +97,14 @@ export class Call<Request> implements SentWrite {
     this.request = request;
     this.caller = caller;
   }
+}
+
+/**
+ * Whether two calls can be resent together after their responses were lost. Not so if the first is a read, which would
+ * see the second, or if a full store may have rejected the first and accepted the second.
+ */
+export function canResendInOrder(first: Scope, second: Scope): boolean {
+  return second.isRead || (!first.isRead && first.growth <= second.growth);
 }
 
 export function hasPrefixOf({ prefixes }: Scope, key: string): boolean {

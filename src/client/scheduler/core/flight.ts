@@ -1,7 +1,7 @@
 import { isDefinitiveFailure } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { canResume, toWriteFailure } from '../../routing/call-errors.ts';
-import { type Call, hasPrefixOf, type Scope } from './call.ts';
+import { type Call, canResendInOrder, hasPrefixOf, type Scope } from './call.ts';
 import { asRetryable, type WriteIds } from './write-ids.ts';
 
 /** What became of a call in one attempt. */
@@ -115,10 +115,11 @@ export class Flight<Request> {
    * in order, because the log keeps the first of them, if any, and their request IDs skip those.
    */
   #wasOvertaken({ scope }: Call<Request>, position: number): boolean {
-    const isInLog = !scope.isRead && this.#fates[position] === 'unknown';
+    const isUnknown = this.#fates[position] === 'unknown';
     return this.calls.some((other, later) => {
       const fate = this.#fates[later];
-      const mayHaveEffect = fate === 'answered' || (fate === 'unknown' && !isInLog);
+      const isResent = isUnknown && canResendInOrder(scope, other.scope);
+      const mayHaveEffect = fate === 'answered' || (fate === 'unknown' && !isResent);
       return (
         later > position && mayHaveEffect && !other.scope.isRead && overlaps(other.scope, scope)
       );
