@@ -58,7 +58,7 @@ export interface FollowOptions extends ContactListeners {
   readonly timeoutMs?: number | undefined;
   /** Closes the map, or cancels the initial load. */
   readonly signal?: AbortSignal | undefined;
-  /** Saves the last valid values in this file, and starts from them, out of touch, if the cluster is unavailable. */
+  /** Saves the last valid values in this file, and starts from them, with `isInTouch` false, if the cluster is unavailable. */
   readonly cacheFile?: string | undefined;
 }
 

@@ -5,6 +5,7 @@ import {
   type Container,
   hasToJson,
   isContainer,
+  needsDigits,
   type Path,
   stringifyValue,
   valueError,
@@ -35,7 +36,9 @@ export class JsonEdit {
     this.#key = key;
     this.#text = text;
     const stored: unknown = JSON.parse(text, (_, one, { source = '' }: { source?: string } = {}) =>
-      typeof one === 'number' && `${one}` !== source ? JSON.rawJSON(source) : one,
+      typeof one === 'number' && (`${one}` !== source || needsDigits(one))
+        ? JSON.rawJSON(source)
+        : one,
     );
     this.#root = this.#trace(stored, before, old);
   }

@@ -43,7 +43,7 @@ export function stringifyValue(given: unknown, prepare = (one: unknown): unknown
     // A replacer is several times slower, so use it only if needed.
     if (!checkJson(value, [])) return JSON.stringify(value);
     return JSON.stringify(value, (_, one) =>
-      typeof one === 'bigint' ? JSON.rawJSON(`${one}`) : one,
+      needsDigits(one) ? JSON.rawJSON(`${BigInt(one)}`) : one,
     );
   } catch (error) {
     // A circular structure overflows the stack.
@@ -51,21 +51,27 @@ export function stringifyValue(given: unknown, prepare = (one: unknown): unknown
   }
 }
 
-/** Throws unless JSON can represent the value. Returns whether it contains a bigint. */
+/** Throws unless JSON can represent the value. Returns whether any part of it `needsDigits`. */
 function checkJson(given: unknown, path: PropertyKey[]): boolean {
-  if (isScalar(given)) return false;
+  if (isScalar(given)) return needsDigits(given);
   const value =
     hasToJson(given) && !isLossy(given) ? given.toJSON(String(path.at(-1) ?? '')) : given;
-  if (typeof value === 'bigint') return true;
+  if (needsDigits(value)) return true;
   if (isScalar(value) || (value === undefined && typeof path.at(-1) === 'string')) return false;
   if (!isContainer(value)) throw mustBe(`the value${at(path)}`, 'JSON-serializable', value);
-  let hasBigint = false;
+  let hasDigits = false;
   for (const name of Array.isArray(value) ? value.keys() : Object.keys(value)) {
     path.push(name);
-    hasBigint = checkJson(value[name], path) || hasBigint;
+    hasDigits = checkJson(value[name], path) || hasDigits;
     path.pop();
   }
-  return hasBigint;
+  return hasDigits;
+}
+
+/** JSON.stringify rejects a bigint, and writes another integer in place of a double from 2^53 to 10^21. */
+export function needsDigits(value: unknown): boolean {
+  if (typeof value !== 'number') return typeof value === 'bigint';
+  return Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) < 1e21;
 }
 
 function isScalar(value: unknown): boolean {

@@ -26,8 +26,14 @@ describe('a JSON view', () => {
     expect(await json().get('a')).toEqual({ n: [0.1, 1000, 0] });
   });
 
+  it('reads a large double back with the value that was written', async () => {
+    await json().set('a', { n: 2 ** 60 });
+    expect(await json().get('a')).toEqual({ n: 2n ** 60n });
+  });
+
   it.each([
     '1234567890123456789',
+    '1234567890123456800',
     '0.1234567890123456789012',
     '1e999',
     '1.0',
