@@ -159,9 +159,19 @@ describe('register', () => {
 describe('without read permission, register', () => {
   const node = nodeForEachTest();
 
-  it('takes over a key, and restores it when it is deleted', async () => {
+  it('does not replace a key that may be permanent', async () => {
     const { kv } = node;
-    await kv.set('s', 'older', { leaseId: (await kv.grantLease(hourMs)).id });
+    await kv.set('s', 'kept');
+    await node.permitReading(['other/']);
+    const registered = kv.register('s', 'a', { timeoutMs: 1000 });
+    await expect(registered).rejects.toMatchObject({ code: 'ALREADY_EXISTS' });
+    await node.permitReading(['']);
+    expect(await read(kv)).toBe('kept');
+  });
+
+  it('takes over a key once it has expired, and restores it when it is deleted', async () => {
+    const { kv } = node;
+    await kv.set('s', 'older', { leaseId: (await kv.grantLease(1000)).id });
     await node.permitReading(['other/']);
     await using _ = await kv.register('s', 'a', { ttlMs: 1500 });
     await node.permitReading(['']);

@@ -53,9 +53,9 @@ export async function register(
     if (signal.aborted || !isStarted) return;
     const { code } = error;
     // Retrying may never fix these, so they must be visible without a listener.
-    const isLasting = code !== 'NOT_FOUND' && !isOutage(error);
-    if (isLasting && code !== problem?.code) process.emitWarning(error);
-    if (isLasting || problem === undefined) problem = error;
+    const isPersistent = code !== 'NOT_FOUND' && !isOutage(error);
+    if (isPersistent && code !== problem?.code) process.emitWarning(error);
+    if (isPersistent || problem === undefined) problem = error;
     contact.onOutOfTouch(error);
   };
   const own = new LeasedKey(client, { ...entry, ttlMs, onLost, onClose: () => closing.abort() });
@@ -72,7 +72,7 @@ export async function register(
       else if (!isOutage(failure)) onLost(failure);
     }
   };
-  const first = own.refresh({ perfDeadline: deadlineOf(options), signal });
+  const first = writeFirst(own, ttlMs, { perfDeadline: deadlineOf(options), signal });
   const closed = first.then(maintain).finally(() => {
     closing.abort();
     return own.remove();
@@ -90,6 +90,21 @@ export async function register(
     close,
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** Without read permission, a key cannot be taken over, so this waits for a crashed predecessor's to expire. */
+async function writeFirst(
+  own: LeasedKey,
+  ttlMs: number,
+  call: CallOptions & { readonly signal: AbortSignal },
+): Promise<void> {
+  const untilMs = call.perfDeadline ?? performance.now() + ttlMs + 2 * limits.retryMs;
+  for (;;) {
+    const taken = await orFailure(own.refresh(call), ['ALREADY_EXISTS']);
+    if (taken === undefined) return;
+    if (performance.now() + limits.retryMs > untilMs) throw taken;
+    await own.pause(call.signal);
+  }
 }
 
 interface LeasedKeyOptions {
@@ -146,14 +161,19 @@ export class LeasedKey {
       });
     }
     if (lease.hasKey && isReadable) onLost?.(keyLostError(key));
-    const unchanged: Condition = item
+    const condition: Condition = item
       ? { type: 'revision', revision: item.modRevision }
       : { type: 'absent' };
-    // Without read permission, an existing key counts as a predecessor's at first, and as our own from then on.
-    const condition = isReadable || lease.hasKey ? unchanged : undefined;
     const written = this.#client.set(key, value, { ...call, leaseId: lease.id, condition });
-    const result = await orFailure(written, ['CONDITION_FAILED']);
-    if (result instanceof MokvError && isReadable) return this.refresh(call);
+    const isTaken = (await orFailure(written, ['CONDITION_FAILED'])) instanceof MokvError;
+    if (isTaken && isReadable) return this.refresh(call);
+    if (isTaken && !lease.hasKey) {
+      // The key may be permanent, a predecessor's, or from an attempt of our own whose response was lost.
+      await this.remove();
+      throw new MokvError('ALREADY_EXISTS', `key ${quoted(key)} already exists`, {
+        hint: 'wait for it to expire, delete it, or get permission to read it',
+      });
+    }
     lease.hasKey = true;
     lease.keepAlive.signal.throwIfAborted();
   }
