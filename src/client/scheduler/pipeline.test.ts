@@ -27,7 +27,7 @@ describe('operations that are issued in the same tick', () => {
       { deleted: true },
       { key: 'b' },
     ]);
-    expect(callsOf(0)).toEqual(['pipeline', 'pipelined 4', 'pipelined 2']);
+    expect(callsOf(0)).toEqual(['pipeline', 'pipelined 4', 'pipelined 1', 'pipelined 1']);
   });
 
   it('reuse the open stream, even for a single write', async () => {
