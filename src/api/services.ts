@@ -84,6 +84,8 @@ export const keysService = {
     mokv.v1.ForgetResponse,
   ),
   purge: method('/mokv.v1.KV/Purge', mokv.v1.PurgeRequest, mokv.v1.ForgetResponse),
+  guards: method('/mokv.v1.KV/Guards', mokv.v1.GuardsRequest, mokv.v1.GuardsResponse),
+  setGuard: method('/mokv.v1.KV/SetGuard', mokv.v1.SetGuardRequest, mokv.v1.SetGuardResponse),
 };
 
 /** RPCs for querying permissions and managing the policy, users, roles and tokens. */

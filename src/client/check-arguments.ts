@@ -182,13 +182,13 @@ const filterOptions = ['match', 'ignoreCase', 'valueContains'];
  * Options that restrict what a write changes. Methods that do not support them must reject them, to avoid changing more
  * data than intended.
  */
-const guardOptions = [...filterOptions, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
+const narrowingOptions = [...filterOptions, 'condition', 'ifAbsent', 'dryRun', 'requestId'];
 
 /**
  * Options that `increment` rejects. Includes TTLs and leases, because ignoring them would create a counter that never
  * expires.
  */
-const rejectedByIncrement = [...guardOptions, 'ttlMs', 'leaseId'];
+const rejectedByIncrement = [...narrowingOptions, 'ttlMs', 'leaseId'];
 
 /**
  * Option names that other libraries use to narrow a range. Range deletes reject them, because ignoring them would
@@ -247,28 +247,30 @@ const methods = {
     filterOptions,
   ),
   register: defineOptions({ ...callChecks, ...contactChecks, ttlMs: isMilliseconds }, [
-    ...guardOptions,
+    ...narrowingOptions,
     'leaseId',
   ]),
-  set: defineOptions({ ...setChecks, ...callChecks }, guardOptions),
-  delete: defineOptions({ ...deleteChecks, ...callChecks }, guardOptions),
-  touch: defineOptions({ ...keyWriteChecks, ...callChecks }, guardOptions),
+  set: defineOptions({ ...setChecks, ...callChecks }, narrowingOptions),
+  delete: defineOptions({ ...deleteChecks, ...callChecks }, narrowingOptions),
+  touch: defineOptions({ ...keyWriteChecks, ...callChecks }, narrowingOptions),
   increment: defineOptions({ ...writeChecks, ...callChecks }, rejectedByIncrement),
   deleteRange: defineOptions({ ...writeChecks, dryRun: isBoolean, ...callChecks }, [
-    ...guardOptions,
+    ...narrowingOptions,
     'limit',
   ]),
-  txn: defineOptions({ ...writeChecks, ...callChecks }, guardOptions),
-  batch: defineOptions({ ...noteChecks, ...callChecks }, guardOptions),
-  import: defineOptions({ ...importChecks, ...callChecks }, guardOptions),
+  txn: defineOptions({ ...writeChecks, ...callChecks }, narrowingOptions),
+  batch: defineOptions({ ...noteChecks, ...callChecks }, narrowingOptions),
+  import: defineOptions({ ...importChecks, ...callChecks }, narrowingOptions),
   newChangeset: defineOptions(callChecks),
   revisionAt: defineOptions(callChecks),
-  retention: defineOptions(callChecks, guardOptions),
+  retention: defineOptions(callChecks, narrowingOptions),
+  guards: defineOptions(callChecks),
+  setGuard: defineOptions({ ...callChecks, force: isBoolean, dryRun: isBoolean }, narrowingOptions),
   outcome: defineOptions(callChecks),
   sessions: defineOptions({ ...callChecks, limit: isLimit }),
   grantLease: defineOptions(requestChecks, ['condition']),
   keepLease: defineOptions(callChecks),
-  revokeLease: defineOptions(requestChecks, guardOptions),
+  revokeLease: defineOptions(requestChecks, narrowingOptions),
   leases: defineOptions({ ...callChecks, limit: isLimit, leaseId: isWholeNumber, at: isObject }),
   lock: defineOptions({ ...callChecks, ...contactChecks, ttlMs: isMilliseconds }),
   observe: defineOptions({ ...contactChecks, signal: isSignal }),
@@ -374,7 +376,7 @@ export function validateDeleteRange(given: KeyRange, outer: object): KeyRange {
   }
   // Options such as `dryRun` have no effect inside the range, so reject them there unless they are also set on the
   // enclosing operation or call options.
-  const unhandled = guardOptions.filter((name) => !Reflect.get(outer, name));
+  const unhandled = narrowingOptions.filter((name) => !Reflect.get(outer, name));
   rejectFields('the range', given, [...unhandled, ...foreignRangeOptions]);
   rejectFields('the options', outer, foreignRangeOptions);
   // If the range is open-ended, reject unknown fields: they may be misnamed bounds.
@@ -402,7 +404,7 @@ interface Shape extends Options {
   readonly required: Checks;
 }
 
-function defineShape(required: Checks, others: Checks = {}, rejected = guardOptions): Shape {
+function defineShape(required: Checks, others: Checks = {}, rejected = narrowingOptions): Shape {
   return { required, ...defineOptions({ type: isText, ...required, ...others }, rejected) };
 }
 
@@ -410,7 +412,7 @@ const operations: Readonly<Record<string, Shape>> = {
   get: defineShape({ key: isText }, {}, []),
   set: defineShape({ key: isText, value: isBytes }, setChecks),
   delete: defineShape({ key: isText }, deleteChecks),
-  deleteRange: defineShape({ range: isObject }, {}, [...guardOptions, 'limit']),
+  deleteRange: defineShape({ range: isObject }, {}, [...narrowingOptions, 'limit']),
   touch: defineShape({ key: isText, ttlMs: isDuration }),
   increment: defineShape({ key: isText }, { by: isAmount, ...writeChecks }, [
     ...rejectedByIncrement,
@@ -439,7 +441,7 @@ export function checkTransaction(transaction: Partial<AnyTransaction<Bytes>>): v
   // If `compares`, `success` or `failure` is missing, reject unknown fields, because the caller may have misnamed it
   // (e.g. `if` for `compares`).
   if (!(compares && success && failure)) checkFields('the transaction', transaction, lists);
-  rejectFields('the transaction', transaction, guardOptions);
+  rejectFields('the transaction', transaction, narrowingOptions);
   for (const one of compares ?? []) checkObject('a comparison', one, comparison);
   for (const operation of [...(success ?? []), ...(failure ?? [])]) checkOperation(operation);
 }

@@ -21,6 +21,13 @@ export {
 } from './connect.ts';
 export type { MemberRecord } from './health/members.ts';
 export type { FollowedMap, FollowOptions } from './keys/followed-map.ts';
+export type {
+  GuardClient,
+  GuardRules,
+  ListedGuard,
+  SetGuardOptions,
+  SetGuardResult,
+} from './keys/guard-client.ts';
 export type { KvView, UpdateOptions, ViewOptions } from './keys/kv-view.ts';
 export type {
   ForgetResult,

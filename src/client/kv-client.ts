@@ -25,6 +25,7 @@ import {
 } from './check-arguments.ts';
 import { clientCall } from './client-call.ts';
 import type { ClientSecurity } from './connection/credentials.ts';
+import { GuardClient } from './keys/guard-client.ts';
 import { KeyClient } from './keys/key-client.ts';
 import {
   rangeField,
@@ -85,6 +86,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
   readonly access: AccessClient;
   readonly gossip: GossipClient;
   readonly retention: RetentionClient;
+  readonly guards: GuardClient;
   /**
    * The expected cluster ID, or else the endpoints. Unlike `clusterId`, it is known during an outage.
    * @internal
@@ -109,6 +111,7 @@ export class KvClient extends KeyClient implements AsyncDisposable {
     this.#calls = calls;
     this.#watches = new Watches(this.#calls);
     this.retention = new RetentionClient(calls);
+    this.guards = new GuardClient(calls);
     const nodeCalls = new NodeCalls(this.#calls, endpoints);
     this.#nodeCalls = nodeCalls;
     this.gossip = new GossipClient(nodeCalls);

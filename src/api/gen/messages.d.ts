@@ -1110,6 +1110,9 @@ export namespace mokv {
 
             /** RangeRequest predecessorOf */
             predecessorOf?: (number|null);
+
+            /** RangeRequest sizes */
+            sizes?: (boolean|null);
         }
 
         /** Represents a RangeRequest. */
@@ -1171,6 +1174,9 @@ export namespace mokv {
 
             /** RangeRequest predecessorOf. */
             predecessorOf: number;
+
+            /** RangeRequest sizes. */
+            sizes: boolean;
 
             /**
              * Creates a new RangeRequest instance using the specified properties.
@@ -1305,6 +1311,9 @@ export namespace mokv {
 
             /** KeyGroup keys */
             keys?: (number|null);
+
+            /** KeyGroup bytes */
+            bytes?: (number|null);
         }
 
         /** Represents a KeyGroup. */
@@ -1321,6 +1330,9 @@ export namespace mokv {
 
             /** KeyGroup keys. */
             keys: number;
+
+            /** KeyGroup bytes. */
+            bytes?: (number|null);
 
             /**
              * Creates a new KeyGroup instance using the specified properties.
@@ -4391,6 +4403,411 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ForgetResponse;
+        }
+
+        /** Properties of a Guard. */
+        interface IGuard {
+
+            /** Guard name */
+            name?: (string|null);
+
+            /** Guard quotaBytes */
+            quotaBytes?: (number|null);
+
+            /** Guard schema */
+            schema?: (string|null);
+
+            /** Guard format */
+            format?: (string|null);
+
+            /** Guard secret */
+            secret?: (boolean|null);
+        }
+
+        /** Represents a Guard. */
+        class Guard {
+
+            /**
+             * Constructs a new Guard.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IGuard);
+
+            /** Guard name. */
+            name: string;
+
+            /** Guard quotaBytes. */
+            quotaBytes: number;
+
+            /** Guard schema. */
+            schema: string;
+
+            /** Guard format. */
+            format: string;
+
+            /** Guard secret. */
+            secret: boolean;
+
+            /**
+             * Creates a new Guard instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Guard instance
+             */
+            static create(properties?: mokv.v1.IGuard): mokv.v1.Guard;
+
+            /**
+             * Encodes the specified Guard message. Does not implicitly {@link mokv.v1.Guard.verify|verify} messages.
+             * @param message Guard message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.IGuard, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Guard message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Guard
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.Guard;
+        }
+
+        /** Properties of a GuardsRequest. */
+        interface IGuardsRequest {
+
+            /** GuardsRequest secretsOnly */
+            secretsOnly?: (boolean|null);
+        }
+
+        /** Represents a GuardsRequest. */
+        class GuardsRequest {
+
+            /**
+             * Constructs a new GuardsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IGuardsRequest);
+
+            /** GuardsRequest secretsOnly. */
+            secretsOnly: boolean;
+
+            /**
+             * Creates a new GuardsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GuardsRequest instance
+             */
+            static create(properties?: mokv.v1.IGuardsRequest): mokv.v1.GuardsRequest;
+
+            /**
+             * Encodes the specified GuardsRequest message. Does not implicitly {@link mokv.v1.GuardsRequest.verify|verify} messages.
+             * @param message GuardsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.IGuardsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GuardsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns GuardsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GuardsRequest;
+        }
+
+        /** Properties of a GuardsResponse. */
+        interface IGuardsResponse {
+
+            /** GuardsResponse guards */
+            guards?: (mokv.v1.IListedGuard[]|null);
+        }
+
+        /** Represents a GuardsResponse. */
+        class GuardsResponse {
+
+            /**
+             * Constructs a new GuardsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IGuardsResponse);
+
+            /** GuardsResponse guards. */
+            guards: mokv.v1.IListedGuard[];
+
+            /**
+             * Creates a new GuardsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns GuardsResponse instance
+             */
+            static create(properties?: mokv.v1.IGuardsResponse): mokv.v1.GuardsResponse;
+
+            /**
+             * Encodes the specified GuardsResponse message. Does not implicitly {@link mokv.v1.GuardsResponse.verify|verify} messages.
+             * @param message GuardsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.IGuardsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a GuardsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns GuardsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.GuardsResponse;
+        }
+
+        /** Properties of a ListedGuard. */
+        interface IListedGuard {
+
+            /** ListedGuard guard */
+            guard?: (mokv.v1.IGuard|null);
+
+            /** ListedGuard usedBytes */
+            usedBytes?: (number|null);
+
+            /** ListedGuard retainedBytes */
+            retainedBytes?: (number|null);
+        }
+
+        /** Represents a ListedGuard. */
+        class ListedGuard {
+
+            /**
+             * Constructs a new ListedGuard.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListedGuard);
+
+            /** ListedGuard guard. */
+            guard?: (mokv.v1.IGuard|null);
+
+            /** ListedGuard usedBytes. */
+            usedBytes: number;
+
+            /** ListedGuard retainedBytes. */
+            retainedBytes: number;
+
+            /**
+             * Creates a new ListedGuard instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListedGuard instance
+             */
+            static create(properties?: mokv.v1.IListedGuard): mokv.v1.ListedGuard;
+
+            /**
+             * Encodes the specified ListedGuard message. Does not implicitly {@link mokv.v1.ListedGuard.verify|verify} messages.
+             * @param message ListedGuard message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.IListedGuard, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListedGuard message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListedGuard
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListedGuard;
+        }
+
+        /** Properties of a SetGuardRequest. */
+        interface ISetGuardRequest {
+
+            /** SetGuardRequest name */
+            name?: (string|null);
+
+            /** SetGuardRequest quotaBytes */
+            quotaBytes?: (number|null);
+
+            /** SetGuardRequest schema */
+            schema?: (string|null);
+
+            /** SetGuardRequest format */
+            format?: (string|null);
+
+            /** SetGuardRequest secret */
+            secret?: (boolean|null);
+
+            /** SetGuardRequest force */
+            force?: (boolean|null);
+
+            /** SetGuardRequest dryRun */
+            dryRun?: (boolean|null);
+        }
+
+        /** Represents a SetGuardRequest. */
+        class SetGuardRequest {
+
+            /**
+             * Constructs a new SetGuardRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISetGuardRequest);
+
+            /** SetGuardRequest name. */
+            name: string;
+
+            /** SetGuardRequest quotaBytes. */
+            quotaBytes?: (number|null);
+
+            /** SetGuardRequest schema. */
+            schema?: (string|null);
+
+            /** SetGuardRequest format. */
+            format: string;
+
+            /** SetGuardRequest secret. */
+            secret?: (boolean|null);
+
+            /** SetGuardRequest force. */
+            force: boolean;
+
+            /** SetGuardRequest dryRun. */
+            dryRun: boolean;
+
+            /**
+             * Creates a new SetGuardRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetGuardRequest instance
+             */
+            static create(properties?: mokv.v1.ISetGuardRequest): mokv.v1.SetGuardRequest;
+
+            /**
+             * Encodes the specified SetGuardRequest message. Does not implicitly {@link mokv.v1.SetGuardRequest.verify|verify} messages.
+             * @param message SetGuardRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.ISetGuardRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetGuardRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SetGuardRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetGuardRequest;
+        }
+
+        /** Properties of a SetGuardResponse. */
+        interface ISetGuardResponse {
+
+            /** SetGuardResponse guard */
+            guard?: (mokv.v1.IListedGuard|null);
+
+            /** SetGuardResponse invalidKeys */
+            invalidKeys?: (number|null);
+
+            /** SetGuardResponse failures */
+            failures?: (mokv.v1.ISchemaFailure[]|null);
+        }
+
+        /** Represents a SetGuardResponse. */
+        class SetGuardResponse {
+
+            /**
+             * Constructs a new SetGuardResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISetGuardResponse);
+
+            /** SetGuardResponse guard. */
+            guard?: (mokv.v1.IListedGuard|null);
+
+            /** SetGuardResponse invalidKeys. */
+            invalidKeys: number;
+
+            /** SetGuardResponse failures. */
+            failures: mokv.v1.ISchemaFailure[];
+
+            /**
+             * Creates a new SetGuardResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SetGuardResponse instance
+             */
+            static create(properties?: mokv.v1.ISetGuardResponse): mokv.v1.SetGuardResponse;
+
+            /**
+             * Encodes the specified SetGuardResponse message. Does not implicitly {@link mokv.v1.SetGuardResponse.verify|verify} messages.
+             * @param message SetGuardResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.ISetGuardResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SetGuardResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SetGuardResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SetGuardResponse;
+        }
+
+        /** Properties of a SchemaFailure. */
+        interface ISchemaFailure {
+
+            /** SchemaFailure key */
+            key?: (string|null);
+
+            /** SchemaFailure problem */
+            problem?: (string|null);
+        }
+
+        /** Represents a SchemaFailure. */
+        class SchemaFailure {
+
+            /**
+             * Constructs a new SchemaFailure.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISchemaFailure);
+
+            /** SchemaFailure key. */
+            key: string;
+
+            /** SchemaFailure problem. */
+            problem: string;
+
+            /**
+             * Creates a new SchemaFailure instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SchemaFailure instance
+             */
+            static create(properties?: mokv.v1.ISchemaFailure): mokv.v1.SchemaFailure;
+
+            /**
+             * Encodes the specified SchemaFailure message. Does not implicitly {@link mokv.v1.SchemaFailure.verify|verify} messages.
+             * @param message SchemaFailure message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.ISchemaFailure, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SchemaFailure message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SchemaFailure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SchemaFailure;
         }
 
         /** Properties of a StatusRequest. */
@@ -13165,6 +13582,9 @@ export namespace mokv {
             /** Command setSubject */
             setSubject?: (mokv.v1.ISetSubjectCommand|null);
 
+            /** Command refuse */
+            refuse?: (boolean|null);
+
             /** Command request */
             request?: (mokv.v1.IRequestKey|null);
 
@@ -13178,7 +13598,7 @@ export namespace mokv {
             changeset?: (Uint8Array|null);
 
             /** Command kind */
-            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject");
+            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject"|"refuse");
         }
 
         /** Represents a Command. */
@@ -13241,6 +13661,9 @@ export namespace mokv {
             /** Command setSubject. */
             setSubject?: (mokv.v1.ISetSubjectCommand|null);
 
+            /** Command refuse. */
+            refuse?: (boolean|null);
+
             /** Command request. */
             request?: (mokv.v1.IRequestKey|null);
 
@@ -13254,7 +13677,7 @@ export namespace mokv {
             changeset: Uint8Array;
 
             /** Command kind. */
-            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject");
+            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject"|"refuse");
 
             /**
              * Creates a new Command instance using the specified properties.
@@ -16026,6 +16449,12 @@ export namespace mokv {
 
             /** StoredTrust backups */
             backups?: (mokv.v1.StoredTrust.IBackups|null);
+
+            /** StoredTrust guards */
+            guards?: (mokv.v1.IGuard[]|null);
+
+            /** StoredTrust removeGuards */
+            removeGuards?: (string[]|null);
         }
 
         /** Represents a StoredTrust. */
@@ -16072,6 +16501,12 @@ export namespace mokv {
 
             /** StoredTrust backups. */
             backups?: (mokv.v1.StoredTrust.IBackups|null);
+
+            /** StoredTrust guards. */
+            guards: mokv.v1.IGuard[];
+
+            /** StoredTrust removeGuards. */
+            removeGuards: string[];
 
             /**
              * Creates a new StoredTrust instance using the specified properties.

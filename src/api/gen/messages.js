@@ -2958,6 +2958,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [authors] RangeRequest authors
              * @property {boolean|null} [kept] RangeRequest kept
              * @property {number|null} [predecessorOf] RangeRequest predecessorOf
+             * @property {boolean|null} [sizes] RangeRequest sizes
              */
 
             /**
@@ -3110,6 +3111,14 @@ export const mokv = $root.mokv = (() => {
              */
             RangeRequest.prototype.predecessorOf = 0;
 
+            /**
+             * RangeRequest sizes.
+             * @member {boolean} sizes
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.sizes = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -3181,6 +3190,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 16, wireType 0 =*/128).bool(message.kept);
                 if (message.predecessorOf != null && $Object.hasOwnProperty.call(message, "predecessorOf"))
                     writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.predecessorOf);
+                if (message.sizes != null && $Object.hasOwnProperty.call(message, "sizes"))
+                    writer.uint32(/* id 18, wireType 0 =*/144).bool(message.sizes);
                 return writer;
             };
 
@@ -3321,6 +3332,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.predecessorOf = reader.uint64();
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 0)
+                                break;
+                            message.sizes = reader.bool();
                             continue;
                         }
                     }
@@ -3646,6 +3663,7 @@ export const mokv = $root.mokv = (() => {
              * @interface IKeyGroup
              * @property {string|null} [prefix] KeyGroup prefix
              * @property {number|null} [keys] KeyGroup keys
+             * @property {number|null} [bytes] KeyGroup bytes
              */
 
             /**
@@ -3679,6 +3697,23 @@ export const mokv = $root.mokv = (() => {
             KeyGroup.prototype.keys = 0;
 
             /**
+             * KeyGroup bytes.
+             * @member {number|null|undefined} bytes
+             * @memberof mokv.v1.KeyGroup
+             * @instance
+             */
+            KeyGroup.prototype.bytes = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(KeyGroup.prototype, "_bytes", {
+                get: $util.oneOfGetter($oneOfFields = ["bytes"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Creates a new KeyGroup instance using the specified properties.
              * @function create
              * @memberof mokv.v1.KeyGroup
@@ -3710,6 +3745,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 1, wireType 2 =*/10).string(message.prefix);
                 if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.keys);
+                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.bytes);
                 return writer;
             };
 
@@ -3760,6 +3797,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.keys = reader.uint64();
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.bytes = reader.uint64();
                             continue;
                         }
                     }
@@ -12219,6 +12262,1151 @@ export const mokv = $root.mokv = (() => {
             };
 
             return ForgetResponse;
+        })();
+
+        v1.Guard = (function() {
+
+            /**
+             * Properties of a Guard.
+             * @memberof mokv.v1
+             * @interface IGuard
+             * @property {string|null} [name] Guard name
+             * @property {number|null} [quotaBytes] Guard quotaBytes
+             * @property {string|null} [schema] Guard schema
+             * @property {string|null} [format] Guard format
+             * @property {boolean|null} [secret] Guard secret
+             */
+
+            /**
+             * Constructs a new Guard.
+             * @memberof mokv.v1
+             * @classdesc Represents a Guard.
+             * @constructor
+             * @param {mokv.v1.IGuard=} [properties] Properties to set
+             */
+            const Guard = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Guard name.
+             * @member {string} name
+             * @memberof mokv.v1.Guard
+             * @instance
+             */
+            Guard.prototype.name = "";
+
+            /**
+             * Guard quotaBytes.
+             * @member {number} quotaBytes
+             * @memberof mokv.v1.Guard
+             * @instance
+             */
+            Guard.prototype.quotaBytes = 0;
+
+            /**
+             * Guard schema.
+             * @member {string} schema
+             * @memberof mokv.v1.Guard
+             * @instance
+             */
+            Guard.prototype.schema = "";
+
+            /**
+             * Guard format.
+             * @member {string} format
+             * @memberof mokv.v1.Guard
+             * @instance
+             */
+            Guard.prototype.format = "";
+
+            /**
+             * Guard secret.
+             * @member {boolean} secret
+             * @memberof mokv.v1.Guard
+             * @instance
+             */
+            Guard.prototype.secret = false;
+
+            /**
+             * Creates a new Guard instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.Guard
+             * @static
+             * @param {mokv.v1.IGuard=} [properties] Properties to set
+             * @returns {mokv.v1.Guard} Guard instance
+             */
+            Guard.create = function(properties) {
+                return new Guard(properties);
+            };
+
+            /**
+             * Encodes the specified Guard message. Does not implicitly {@link mokv.v1.Guard.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.Guard
+             * @static
+             * @param {mokv.v1.IGuard} message Guard message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Guard.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.quotaBytes != null && $Object.hasOwnProperty.call(message, "quotaBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.quotaBytes);
+                if (message.schema != null && $Object.hasOwnProperty.call(message, "schema"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.schema);
+                if (message.format != null && $Object.hasOwnProperty.call(message, "format"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.format);
+                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.secret);
+                return writer;
+            };
+
+            /**
+             * Decodes a Guard message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.Guard
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.Guard} Guard
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Guard.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.Guard();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.name = reader.stringVerify();
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.quotaBytes = reader.uint64();
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.schema = reader.stringVerify();
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.format = reader.stringVerify();
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.secret = reader.bool();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Guard;
+        })();
+
+        v1.GuardsRequest = (function() {
+
+            /**
+             * Properties of a GuardsRequest.
+             * @memberof mokv.v1
+             * @interface IGuardsRequest
+             * @property {boolean|null} [secretsOnly] GuardsRequest secretsOnly
+             */
+
+            /**
+             * Constructs a new GuardsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a GuardsRequest.
+             * @constructor
+             * @param {mokv.v1.IGuardsRequest=} [properties] Properties to set
+             */
+            const GuardsRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * GuardsRequest secretsOnly.
+             * @member {boolean} secretsOnly
+             * @memberof mokv.v1.GuardsRequest
+             * @instance
+             */
+            GuardsRequest.prototype.secretsOnly = false;
+
+            /**
+             * Creates a new GuardsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.GuardsRequest
+             * @static
+             * @param {mokv.v1.IGuardsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.GuardsRequest} GuardsRequest instance
+             */
+            GuardsRequest.create = function(properties) {
+                return new GuardsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified GuardsRequest message. Does not implicitly {@link mokv.v1.GuardsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.GuardsRequest
+             * @static
+             * @param {mokv.v1.IGuardsRequest} message GuardsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            GuardsRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.secretsOnly != null && $Object.hasOwnProperty.call(message, "secretsOnly"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).bool(message.secretsOnly);
+                return writer;
+            };
+
+            /**
+             * Decodes a GuardsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.GuardsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.GuardsRequest} GuardsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            GuardsRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.GuardsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            message.secretsOnly = reader.bool();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GuardsRequest;
+        })();
+
+        v1.GuardsResponse = (function() {
+
+            /**
+             * Properties of a GuardsResponse.
+             * @memberof mokv.v1
+             * @interface IGuardsResponse
+             * @property {Array.<mokv.v1.IListedGuard>|null} [guards] GuardsResponse guards
+             */
+
+            /**
+             * Constructs a new GuardsResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a GuardsResponse.
+             * @constructor
+             * @param {mokv.v1.IGuardsResponse=} [properties] Properties to set
+             */
+            const GuardsResponse = function (properties) {
+                this.guards = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * GuardsResponse guards.
+             * @member {Array.<mokv.v1.IListedGuard>} guards
+             * @memberof mokv.v1.GuardsResponse
+             * @instance
+             */
+            GuardsResponse.prototype.guards = $util.emptyArray;
+
+            /**
+             * Creates a new GuardsResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.GuardsResponse
+             * @static
+             * @param {mokv.v1.IGuardsResponse=} [properties] Properties to set
+             * @returns {mokv.v1.GuardsResponse} GuardsResponse instance
+             */
+            GuardsResponse.create = function(properties) {
+                return new GuardsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified GuardsResponse message. Does not implicitly {@link mokv.v1.GuardsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.GuardsResponse
+             * @static
+             * @param {mokv.v1.IGuardsResponse} message GuardsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            GuardsResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.guards != null && message.guards.length)
+                    for (let i = 0; i < message.guards.length; ++i)
+                        $root.mokv.v1.ListedGuard.encode(message.guards[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a GuardsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.GuardsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.GuardsResponse} GuardsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            GuardsResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.GuardsResponse();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.guards && message.guards.length))
+                                message.guards = [];
+                            message.guards.push($root.mokv.v1.ListedGuard.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return GuardsResponse;
+        })();
+
+        v1.ListedGuard = (function() {
+
+            /**
+             * Properties of a ListedGuard.
+             * @memberof mokv.v1
+             * @interface IListedGuard
+             * @property {mokv.v1.IGuard|null} [guard] ListedGuard guard
+             * @property {number|null} [usedBytes] ListedGuard usedBytes
+             * @property {number|null} [retainedBytes] ListedGuard retainedBytes
+             */
+
+            /**
+             * Constructs a new ListedGuard.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListedGuard.
+             * @constructor
+             * @param {mokv.v1.IListedGuard=} [properties] Properties to set
+             */
+            const ListedGuard = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListedGuard guard.
+             * @member {mokv.v1.IGuard|null|undefined} guard
+             * @memberof mokv.v1.ListedGuard
+             * @instance
+             */
+            ListedGuard.prototype.guard = null;
+
+            /**
+             * ListedGuard usedBytes.
+             * @member {number} usedBytes
+             * @memberof mokv.v1.ListedGuard
+             * @instance
+             */
+            ListedGuard.prototype.usedBytes = 0;
+
+            /**
+             * ListedGuard retainedBytes.
+             * @member {number} retainedBytes
+             * @memberof mokv.v1.ListedGuard
+             * @instance
+             */
+            ListedGuard.prototype.retainedBytes = 0;
+
+            /**
+             * Creates a new ListedGuard instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListedGuard
+             * @static
+             * @param {mokv.v1.IListedGuard=} [properties] Properties to set
+             * @returns {mokv.v1.ListedGuard} ListedGuard instance
+             */
+            ListedGuard.create = function(properties) {
+                return new ListedGuard(properties);
+            };
+
+            /**
+             * Encodes the specified ListedGuard message. Does not implicitly {@link mokv.v1.ListedGuard.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListedGuard
+             * @static
+             * @param {mokv.v1.IListedGuard} message ListedGuard message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListedGuard.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.guard != null && $Object.hasOwnProperty.call(message, "guard"))
+                    $root.mokv.v1.Guard.encode(message.guard, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.usedBytes != null && $Object.hasOwnProperty.call(message, "usedBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.usedBytes);
+                if (message.retainedBytes != null && $Object.hasOwnProperty.call(message, "retainedBytes"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.retainedBytes);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListedGuard message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListedGuard
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListedGuard} ListedGuard
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListedGuard.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.ListedGuard();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.guard = $root.mokv.v1.Guard.decode(reader, reader.size(), $undefined, _depth + 1, message.guard);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.usedBytes = reader.uint64();
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.retainedBytes = reader.uint64();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListedGuard;
+        })();
+
+        v1.SetGuardRequest = (function() {
+
+            /**
+             * Properties of a SetGuardRequest.
+             * @memberof mokv.v1
+             * @interface ISetGuardRequest
+             * @property {string|null} [name] SetGuardRequest name
+             * @property {number|null} [quotaBytes] SetGuardRequest quotaBytes
+             * @property {string|null} [schema] SetGuardRequest schema
+             * @property {string|null} [format] SetGuardRequest format
+             * @property {boolean|null} [secret] SetGuardRequest secret
+             * @property {boolean|null} [force] SetGuardRequest force
+             * @property {boolean|null} [dryRun] SetGuardRequest dryRun
+             */
+
+            /**
+             * Constructs a new SetGuardRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a SetGuardRequest.
+             * @constructor
+             * @param {mokv.v1.ISetGuardRequest=} [properties] Properties to set
+             */
+            const SetGuardRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SetGuardRequest name.
+             * @member {string} name
+             * @memberof mokv.v1.SetGuardRequest
+             * @instance
+             */
+            SetGuardRequest.prototype.name = "";
+
+            /**
+             * SetGuardRequest quotaBytes.
+             * @member {number|null|undefined} quotaBytes
+             * @memberof mokv.v1.SetGuardRequest
+             * @instance
+             */
+            SetGuardRequest.prototype.quotaBytes = null;
+
+            /**
+             * SetGuardRequest schema.
+             * @member {string|null|undefined} schema
+             * @memberof mokv.v1.SetGuardRequest
+             * @instance
+             */
+            SetGuardRequest.prototype.schema = null;
+
+            /**
+             * SetGuardRequest format.
+             * @member {string} format
+             * @memberof mokv.v1.SetGuardRequest
+             * @instance
+             */
+            SetGuardRequest.prototype.format = "";
+
+            /**
+             * SetGuardRequest secret.
+             * @member {boolean|null|undefined} secret
+             * @memberof mokv.v1.SetGuardRequest
+             * @instance
+             */
+            SetGuardRequest.prototype.secret = null;
+
+            /**
+             * SetGuardRequest force.
+             * @member {boolean} force
+             * @memberof mokv.v1.SetGuardRequest
+             * @instance
+             */
+            SetGuardRequest.prototype.force = false;
+
+            /**
+             * SetGuardRequest dryRun.
+             * @member {boolean} dryRun
+             * @memberof mokv.v1.SetGuardRequest
+             * @instance
+             */
+            SetGuardRequest.prototype.dryRun = false;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SetGuardRequest.prototype, "_quotaBytes", {
+                get: $util.oneOfGetter($oneOfFields = ["quotaBytes"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SetGuardRequest.prototype, "_schema", {
+                get: $util.oneOfGetter($oneOfFields = ["schema"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SetGuardRequest.prototype, "_secret", {
+                get: $util.oneOfGetter($oneOfFields = ["secret"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new SetGuardRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SetGuardRequest
+             * @static
+             * @param {mokv.v1.ISetGuardRequest=} [properties] Properties to set
+             * @returns {mokv.v1.SetGuardRequest} SetGuardRequest instance
+             */
+            SetGuardRequest.create = function(properties) {
+                return new SetGuardRequest(properties);
+            };
+
+            /**
+             * Encodes the specified SetGuardRequest message. Does not implicitly {@link mokv.v1.SetGuardRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SetGuardRequest
+             * @static
+             * @param {mokv.v1.ISetGuardRequest} message SetGuardRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SetGuardRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.quotaBytes != null && $Object.hasOwnProperty.call(message, "quotaBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.quotaBytes);
+                if (message.schema != null && $Object.hasOwnProperty.call(message, "schema"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.schema);
+                if (message.format != null && $Object.hasOwnProperty.call(message, "format"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.format);
+                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.secret);
+                if (message.force != null && $Object.hasOwnProperty.call(message, "force"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.force);
+                if (message.dryRun != null && $Object.hasOwnProperty.call(message, "dryRun"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.dryRun);
+                return writer;
+            };
+
+            /**
+             * Decodes a SetGuardRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SetGuardRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SetGuardRequest} SetGuardRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SetGuardRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.SetGuardRequest();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.name = reader.stringVerify();
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.quotaBytes = reader.uint64();
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.schema = reader.stringVerify();
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.format = reader.stringVerify();
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.secret = reader.bool();
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.force = reader.bool();
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.dryRun = reader.bool();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SetGuardRequest;
+        })();
+
+        v1.SetGuardResponse = (function() {
+
+            /**
+             * Properties of a SetGuardResponse.
+             * @memberof mokv.v1
+             * @interface ISetGuardResponse
+             * @property {mokv.v1.IListedGuard|null} [guard] SetGuardResponse guard
+             * @property {number|null} [invalidKeys] SetGuardResponse invalidKeys
+             * @property {Array.<mokv.v1.ISchemaFailure>|null} [failures] SetGuardResponse failures
+             */
+
+            /**
+             * Constructs a new SetGuardResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a SetGuardResponse.
+             * @constructor
+             * @param {mokv.v1.ISetGuardResponse=} [properties] Properties to set
+             */
+            const SetGuardResponse = function (properties) {
+                this.failures = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SetGuardResponse guard.
+             * @member {mokv.v1.IListedGuard|null|undefined} guard
+             * @memberof mokv.v1.SetGuardResponse
+             * @instance
+             */
+            SetGuardResponse.prototype.guard = null;
+
+            /**
+             * SetGuardResponse invalidKeys.
+             * @member {number} invalidKeys
+             * @memberof mokv.v1.SetGuardResponse
+             * @instance
+             */
+            SetGuardResponse.prototype.invalidKeys = 0;
+
+            /**
+             * SetGuardResponse failures.
+             * @member {Array.<mokv.v1.ISchemaFailure>} failures
+             * @memberof mokv.v1.SetGuardResponse
+             * @instance
+             */
+            SetGuardResponse.prototype.failures = $util.emptyArray;
+
+            /**
+             * Creates a new SetGuardResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SetGuardResponse
+             * @static
+             * @param {mokv.v1.ISetGuardResponse=} [properties] Properties to set
+             * @returns {mokv.v1.SetGuardResponse} SetGuardResponse instance
+             */
+            SetGuardResponse.create = function(properties) {
+                return new SetGuardResponse(properties);
+            };
+
+            /**
+             * Encodes the specified SetGuardResponse message. Does not implicitly {@link mokv.v1.SetGuardResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SetGuardResponse
+             * @static
+             * @param {mokv.v1.ISetGuardResponse} message SetGuardResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SetGuardResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.guard != null && $Object.hasOwnProperty.call(message, "guard"))
+                    $root.mokv.v1.ListedGuard.encode(message.guard, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.invalidKeys != null && $Object.hasOwnProperty.call(message, "invalidKeys"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.invalidKeys);
+                if (message.failures != null && message.failures.length)
+                    for (let i = 0; i < message.failures.length; ++i)
+                        $root.mokv.v1.SchemaFailure.encode(message.failures[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a SetGuardResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SetGuardResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SetGuardResponse} SetGuardResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SetGuardResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.SetGuardResponse();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.guard = $root.mokv.v1.ListedGuard.decode(reader, reader.size(), $undefined, _depth + 1, message.guard);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.invalidKeys = reader.uint64();
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.failures && message.failures.length))
+                                message.failures = [];
+                            message.failures.push($root.mokv.v1.SchemaFailure.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SetGuardResponse;
+        })();
+
+        v1.SchemaFailure = (function() {
+
+            /**
+             * Properties of a SchemaFailure.
+             * @memberof mokv.v1
+             * @interface ISchemaFailure
+             * @property {string|null} [key] SchemaFailure key
+             * @property {string|null} [problem] SchemaFailure problem
+             */
+
+            /**
+             * Constructs a new SchemaFailure.
+             * @memberof mokv.v1
+             * @classdesc Represents a SchemaFailure.
+             * @constructor
+             * @param {mokv.v1.ISchemaFailure=} [properties] Properties to set
+             */
+            const SchemaFailure = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SchemaFailure key.
+             * @member {string} key
+             * @memberof mokv.v1.SchemaFailure
+             * @instance
+             */
+            SchemaFailure.prototype.key = "";
+
+            /**
+             * SchemaFailure problem.
+             * @member {string} problem
+             * @memberof mokv.v1.SchemaFailure
+             * @instance
+             */
+            SchemaFailure.prototype.problem = "";
+
+            /**
+             * Creates a new SchemaFailure instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SchemaFailure
+             * @static
+             * @param {mokv.v1.ISchemaFailure=} [properties] Properties to set
+             * @returns {mokv.v1.SchemaFailure} SchemaFailure instance
+             */
+            SchemaFailure.create = function(properties) {
+                return new SchemaFailure(properties);
+            };
+
+            /**
+             * Encodes the specified SchemaFailure message. Does not implicitly {@link mokv.v1.SchemaFailure.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SchemaFailure
+             * @static
+             * @param {mokv.v1.ISchemaFailure} message SchemaFailure message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SchemaFailure.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.key != null && $Object.hasOwnProperty.call(message, "key"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.key);
+                if (message.problem != null && $Object.hasOwnProperty.call(message, "problem"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.problem);
+                return writer;
+            };
+
+            /**
+             * Decodes a SchemaFailure message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SchemaFailure
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SchemaFailure} SchemaFailure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SchemaFailure.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.SchemaFailure();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.key = reader.stringVerify();
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.problem = reader.stringVerify();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SchemaFailure;
         })();
 
         v1.StatusRequest = (function() {
@@ -36883,11 +38071,12 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.IKeptRule|null} [setRetention] Command setRetention
              * @property {mokv.v1.ITxnRange|null} [purge] Command purge
              * @property {mokv.v1.ISetSubjectCommand|null} [setSubject] Command setSubject
+             * @property {boolean|null} [refuse] Command refuse
              * @property {mokv.v1.IRequestKey|null} [request] Command request
              * @property {Uint8Array|null} [user] Command user
              * @property {Uint8Array|null} [note] Command note
              * @property {Uint8Array|null} [changeset] Command changeset
-             * @property {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject"} [kind] Command kind
+             * @property {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject"|"refuse"} [kind] Command kind
              */
 
             /**
@@ -37041,6 +38230,14 @@ export const mokv = $root.mokv = (() => {
             Command.prototype.setSubject = null;
 
             /**
+             * Command refuse.
+             * @member {boolean|null|undefined} refuse
+             * @memberof mokv.v1.Command
+             * @instance
+             */
+            Command.prototype.refuse = null;
+
+            /**
              * Command request.
              * @member {mokv.v1.IRequestKey|null|undefined} request
              * @memberof mokv.v1.Command
@@ -37077,12 +38274,12 @@ export const mokv = $root.mokv = (() => {
 
             /**
              * Command kind.
-             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject"|undefined} kind
+             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"grantLease"|"keepLease"|"revokeLease"|"expire"|"stageRestore"|"finishRestore"|"compact"|"firstRevision"|"setLimits"|"setRetention"|"purge"|"setSubject"|"refuse"|undefined} kind
              * @memberof mokv.v1.Command
              * @instance
              */
             $Object.defineProperty(Command.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision", "setLimits", "setRetention", "purge", "setSubject"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "grantLease", "keepLease", "revokeLease", "expire", "stageRestore", "finishRestore", "compact", "firstRevision", "setLimits", "setRetention", "purge", "setSubject", "refuse"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -37156,6 +38353,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.SetSubjectCommand.encode(message.setSubject, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.changeset != null && $Object.hasOwnProperty.call(message, "changeset"))
                     writer.uint32(/* id 21, wireType 2 =*/170).bytes(message.changeset);
+                if (message.refuse != null && $Object.hasOwnProperty.call(message, "refuse"))
+                    writer.uint32(/* id 22, wireType 0 =*/176).bool(message.refuse);
                 return writer;
             };
 
@@ -37296,6 +38495,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.setSubject = $root.mokv.v1.SetSubjectCommand.decode(reader, reader.size(), $undefined, _depth + 1, message.setSubject);
+                            continue;
+                        }
+                    case 22: {
+                            if (wireType !== 0)
+                                break;
+                            message.refuse = reader.bool();
                             continue;
                         }
                     case 16: {
@@ -44928,6 +46133,8 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.StoredTrust.IPolicy|null} [policy] StoredTrust policy
              * @property {mokv.v1.StoredTrust.IGossipKeys|null} [gossipKeys] StoredTrust gossipKeys
              * @property {mokv.v1.StoredTrust.IBackups|null} [backups] StoredTrust backups
+             * @property {Array.<mokv.v1.IGuard>|null} [guards] StoredTrust guards
+             * @property {Array.<string>|null} [removeGuards] StoredTrust removeGuards
              */
 
             /**
@@ -44945,6 +46152,8 @@ export const mokv = $root.mokv = (() => {
                 this.removeRevocations = [];
                 this.removeInvitations = [];
                 this.removePendingVoters = [];
+                this.guards = [];
+                this.removeGuards = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -45047,6 +46256,22 @@ export const mokv = $root.mokv = (() => {
              */
             StoredTrust.prototype.backups = null;
 
+            /**
+             * StoredTrust guards.
+             * @member {Array.<mokv.v1.IGuard>} guards
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.guards = $util.emptyArray;
+
+            /**
+             * StoredTrust removeGuards.
+             * @member {Array.<string>} removeGuards
+             * @memberof mokv.v1.StoredTrust
+             * @instance
+             */
+            StoredTrust.prototype.removeGuards = $util.emptyArray;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -45115,6 +46340,12 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.StoredTrust.GossipKeys.encode(message.gossipKeys, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                 if (message.backups != null && $Object.hasOwnProperty.call(message, "backups"))
                     $root.mokv.v1.StoredTrust.Backups.encode(message.backups, writer.uint32(/* id 12, wireType 2 =*/98).fork(), _depth + 1).ldelim();
+                if (message.guards != null && message.guards.length)
+                    for (let i = 0; i < message.guards.length; ++i)
+                        $root.mokv.v1.Guard.encode(message.guards[i], writer.uint32(/* id 13, wireType 2 =*/106).fork(), _depth + 1).ldelim();
+                if (message.removeGuards != null && message.removeGuards.length)
+                    for (let i = 0; i < message.removeGuards.length; ++i)
+                        writer.uint32(/* id 14, wireType 2 =*/114).string(message.removeGuards[i]);
                 return writer;
             };
 
@@ -45239,6 +46470,22 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.backups = $root.mokv.v1.StoredTrust.Backups.decode(reader, reader.size(), $undefined, _depth + 1, message.backups);
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.guards && message.guards.length))
+                                message.guards = [];
+                            message.guards.push($root.mokv.v1.Guard.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.removeGuards && message.removeGuards.length))
+                                message.removeGuards = [];
+                            message.removeGuards.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -1,3 +1,4 @@
+import { refused } from './client-sessions.ts';
 import type { CommandOutcome, FailedOutcome, LoggedCommand, LoggedOf } from './commands/command.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
@@ -42,6 +43,8 @@ export function applyCommand(
       return revokeLease(keys, command.leaseId);
     case 'expire':
       return expire(keys, command.keysMax);
+    case 'refuse':
+      return refused;
     case 'firstRevision':
       if (keys.revision === 0) keys.forceRevision();
       return { type: 'done', revision: keys.revision };

@@ -145,15 +145,28 @@ export class ClientSessions {
 
   /** Adds the outcome of a request for which `findResponse` has just returned undefined. */
   remember(
-    { sequence, commandHash }: LoggedRequest,
+    { sequence, commandHash, firstOpen }: LoggedRequest,
     outcome: CommandOutcome,
     { clusterVersion }: RequestContext,
   ): void {
     const session = this.#latest && this.#getWritable(this.#latest.client);
     invariant(session !== undefined, 'the session must exist when its request completes');
-    const { restores } = this;
-    const request = { sequence, commandHash, outcome: withCopiedValues(outcome), restores };
-    const position = positionOf(session, sequence);
+    // A refusal is final only for a client that numbers its own requests. A user who chose the ID may try it again.
+    if (outcome === refused && firstOpen === 0) this.#queue(session);
+    else
+      this.#add(session, {
+        sequence,
+        commandHash,
+        outcome: withCopiedValues(outcome),
+        restores: this.restores,
+      });
+    if (clusterVersion >= clusterVersions.guarded) this.#enforceLimits(session.user);
+    else
+      while (this.#bytes > this.bytesMax && this.size > 1) this.#evictOldestExcept(session.client);
+  }
+
+  #add(session: StoredSession, request: CompletedRequest): void {
+    const position = positionOf(session, request.sequence);
     // Fast path for in-order requests, the common case. Unlike `push`, `splice` allocates an array for its result.
     if (position === session.requests.length) session.requests.push(request);
     else session.requests.splice(position, 0, request);
@@ -164,9 +177,6 @@ export class ClientSessions {
       this.#evictBelow(session, lowest.sequence + 1);
     }
     this.#queue(session);
-    if (clusterVersion >= clusterVersions.guarded) this.#enforceLimits(session.user);
-    else
-      while (this.#bytes > this.bytesMax && this.size > 1) this.#evictOldestExcept(session.client);
   }
 
   resize(bytesMax: number): void {
@@ -352,6 +362,12 @@ interface StoredSession extends ClientSession {
   /** The eviction queue that holds this session. Undefined while the session's first request is being applied. */
   queue: TimeOrder<ByteString> | undefined;
 }
+
+/** The outcome of a `refuse` command, unless an earlier attempt of its write was applied. */
+export const refused = {
+  type: 'rejected',
+  reason: 'the write was refused by a guard, or because the store was full',
+} as const satisfies CommandOutcome;
 
 type RequestName = Pick<RequestKey, 'client' | 'sequence'>;
 

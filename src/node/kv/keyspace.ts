@@ -9,6 +9,7 @@ import type { KeyRange } from './key-range.ts';
 import { type Lease, Leases } from './leases.ts';
 import { addValueType, type Stamp, valueTypeOf } from './stamp.ts';
 import type { StateView, StoreState } from './store-state.ts';
+import { bytesIn } from './tree/item-tree.ts';
 import type { Item, Items, Lookup } from './tree/items.ts';
 import type { PackedItem } from './tree/packed-item.ts';
 
@@ -82,6 +83,10 @@ export class Keyspace {
 
   get(key: ByteString): Item | undefined {
     return this.#items.get(key);
+  }
+
+  bytesIn(range: KeyRange): number {
+    return bytesIn(this.#items.root, range);
   }
 
   hasOverdue(start: ByteString, end: ByteString | undefined, timeMs: number): boolean {

@@ -122,3 +122,8 @@ export class Stamper {
     return stamp;
   }
 }
+
+/** The changeset ID is not recorded before cluster version 10, so that replaying a stored log gives the same state. */
+export function withoutChangeset({ user, note }: AuthorFields): AuthorFields {
+  return { user, note };
+}

@@ -29,7 +29,7 @@ import type { Since } from './retention/retained-record.ts';
 import type { Retention } from './retention/retention.ts';
 import { extendHash } from './running-hash.ts';
 import { StagedRestore } from './staged-restore.ts';
-import { type AuthorFields, Stamper } from './stamp.ts';
+import { Stamper, withoutChangeset } from './stamp.ts';
 import { type StateLimits, withoutCeiling } from './state-limits.ts';
 import {
   type AppliedEntry,
@@ -193,13 +193,12 @@ export class Store {
   /** The earliest batch timestamp at which something expires, in Unix milliseconds. Undefined if nothing will. */
   get nextExpiryMs(): number | undefined {
     const { firstExpiryMs, leases } = this.#keys;
-    const never = Number.POSITIVE_INFINITY;
     const nextMs = Math.min(
       firstExpiryMs,
       this.#retention.kept.firstDropMs,
-      this.#supports('etcd') ? never : leases.firstExpiryMs,
+      this.#supports('etcd') ? Number.POSITIVE_INFINITY : leases.firstExpiryMs,
     );
-    return nextMs === never ? undefined : nextMs;
+    return Number.isFinite(nextMs) ? nextMs : undefined;
   }
 
   /** Time until the next lease expires. Undefined if there are no leases, or before cluster version 4. */
@@ -210,6 +209,11 @@ export class Store {
 
   get(key: ByteString): Item | undefined {
     return this.#keys.get(key);
+  }
+
+  /** The size of the keys and values in a range, without a scan. */
+  bytesIn(range: KeyRange): number {
+    return this.#keys.bytesIn(range);
   }
 
   /** Whether [start, end) contains a key whose TTL has expired at `timeMs` but that has not been deleted yet. */
@@ -350,14 +354,6 @@ export class Store {
     return this.clusterVersion >= clusterVersions[version];
   }
 
-  /**
-   * Returns the author metadata to record for a command. Omits the changeset ID before cluster version 10, so that
-   * replaying a stored log gives the same state.
-   */
-  #authorFields(command: AuthorFields): AuthorFields {
-    return this.#supports('wallClock') ? command : { user: command.user, note: command.note };
-  }
-
   #advanceClocks(batch: BatchTimes): void {
     const { timeMs, elapsedMs = 0 } = batch;
     this.#timeline = this.#supports('wallClock')
@@ -415,8 +411,9 @@ export class Store {
       case 'purge':
         return this.#changeRetention(command);
       default: {
+        const author = this.#supports('wallClock') ? command : withoutChangeset(command);
         if (this.#supports('authors'))
-          this.#keys.stamp = this.#stamper.encodeStamp(this.wallMs, this.#authorFields(command));
+          this.#keys.stamp = this.#stamper.encodeStamp(this.wallMs, author);
         this.#keys.recordsValueTypes = this.#supports('valueTypes');
         if (command.type === 'expire') this.#retention.ageOut(this.timeMs, command.keysMax);
         const outcome = applyCommand(this.#keys, this.#sharedPast, command);

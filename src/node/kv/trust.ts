@@ -1,4 +1,5 @@
 import { mokv } from '../../api/gen/messages.js';
+import { type Guard, readGuard } from '../../shared/guards/guard.ts';
 
 const limits = {
   /** Each recovery adds an ID. An access file that is older than this many recoveries must be reissued. */
@@ -6,8 +7,8 @@ const limits = {
 } as const;
 
 /**
- * Replicated state about which credentials and nodes the cluster accepts. It is kept apart from the users, because it
- * outlives them. Immutable: a change replaces only the parts that it affects. See StoredTrust in log.proto.
+ * Replicated state about which credentials, nodes and writes the cluster accepts. It is kept apart from the users,
+ * because it outlives them. Immutable: a change replaces only the parts that it affects. See StoredTrust in log.proto.
  */
 export interface Trust {
   /** Keyed by `revocationKey`. */
@@ -21,6 +22,8 @@ export interface Trust {
   readonly backups?: BackupCoverage | undefined;
   readonly policy?: ClusterPolicy | undefined;
   readonly gossipKeys?: ClusterGossipKeys | undefined;
+  /** Keyed by name. The leader enforces them (server/store/write-gate.ts), and the state machine doesn't. */
+  readonly guards: ReadonlyMap<string, Guard>;
 }
 
 /**
@@ -94,6 +97,8 @@ export interface TrustChange {
   readonly backups?: BackupCoverage;
   readonly policy?: ClusterPolicy;
   readonly gossipKeys?: ClusterGossipKeys;
+  readonly guards?: Guard[];
+  readonly removeGuards?: string[];
   readonly removeRevocations?: string[];
   readonly removeInvitations?: string[];
   readonly removePendingVoters?: string[];
@@ -105,6 +110,7 @@ export const noTrust: Trust = {
   acceptsTokens: false,
   pendingVoters: [],
   formerClusterIds: [],
+  guards: new Map(),
 };
 
 export function revocationKey({
@@ -140,6 +146,11 @@ export function withTrustChange(before: Trust, change: TrustChange | undefined):
     backups: change.backups ?? before.backups,
     policy: change.policy ?? before.policy,
     gossipKeys: change.gossipKeys ?? before.gossipKeys,
+    guards: updateMap(
+      before.guards,
+      change.guards?.map((one) => [one.name, one]),
+      change.removeGuards,
+    ),
   };
 }
 
@@ -183,15 +194,15 @@ export function withoutMembership(trust: Trust): Trust {
 
 /**
  * What a restore or recovery takes over from the cluster with the given ID. Revocations always carry over, because they
- * also cover policy file users, and so does the fact that the data had scheduled backups. The rest lets the users keep
- * their credentials, so it comes only with the users.
+ * also cover policy file users, and so do the guards and the fact that the data had scheduled backups. The rest lets the
+ * users keep their credentials, so it comes only with the users.
  */
 export function inheritTrust(
   { trust, clusterId }: { readonly trust: Trust; readonly clusterId: string },
   withUsers: boolean,
 ): TrustChange | undefined {
-  const { revocations, backups } = withoutMembership(trust);
-  if (!withUsers) return toTrustMessage({ ...noTrust, revocations, backups });
+  const { revocations, backups, guards } = withoutMembership(trust);
+  if (!withUsers) return toTrustMessage({ ...noTrust, revocations, backups, guards });
   const formerClusterIds = [...trust.formerClusterIds, clusterId].filter(Boolean);
   // A recovered node keeps its files, so it must be able to bring them up to date.
   const { rotation, policy, gossipKeys } = trust;
@@ -214,6 +225,7 @@ export function toTrustMessage(trust: Trust): TrustChange | undefined {
     backups: trust.backups ?? null,
     policy: trust.policy ?? null,
     gossipKeys: trust.gossipKeys ?? null,
+    guards: [...trust.guards.values()],
   });
   return Object.keys(message).length === 0 ? undefined : message;
 }
@@ -239,6 +251,8 @@ export function readTrustChange(message: mokv.v1.IStoredTrust): TrustChange {
     ...(message.backups && { backups: readBackups(message.backups) }),
     ...(message.policy && { policy: readPolicy(message.policy) }),
     ...(message.gossipKeys && { gossipKeys: readGossipKeys(message.gossipKeys) }),
+    ...(message.guards?.length && { guards: message.guards.map(readGuard) }),
+    ...(message.removeGuards?.length && { removeGuards: message.removeGuards }),
     ...(removeRevocations?.length && { removeRevocations }),
     ...(removeInvitations?.length && { removeInvitations }),
     ...(removePendingVoters?.length && { removePendingVoters }),

@@ -99,6 +99,7 @@ export interface LocalNode extends StoreClock {
 
 type ReadableStore = Pick<
   Store,
+  | 'bytesIn'
   | 'get'
   | 'hasOverdue'
   | 'history'

@@ -29,6 +29,7 @@ import {
   type NodeAdministration,
 } from '../server/administration/cluster-service.ts';
 import { gossipRpcs } from '../server/administration/gossip-service.ts';
+import { guardRpcs } from '../server/administration/guard-service.ts';
 import { observationRpcs } from '../server/administration/observation-service.ts';
 import { policyRpcs } from '../server/administration/policy-service.ts';
 import { restoreStepRpc } from '../server/administration/restore-steps.ts';
@@ -116,6 +117,7 @@ export async function startServices(
     rpcs: [
       ...kvRpcs(store),
       ...keysRpcs(batches),
+      ...guardRpcs({ node, writer, authorization: access.authorization }),
       ...etcdRpcs({
         leaderCalls: options.forwarding,
         ...options,

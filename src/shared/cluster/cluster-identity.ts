@@ -33,6 +33,7 @@ export interface ClusterIdentity {
  * 14  The trust state holds a managed cluster's policy and gossip key fingerprints, canceled CA rotations, and whether
  *     the cluster makes backups.
  * 15  A key can have a value type (shared/keys/value-type.ts).
+ * 16  The trust state holds guards (shared/guards/guard.ts). A write that the leader refuses uses up its request ID.
  */
 export const clusterVersions = {
   first: 1,
@@ -50,7 +51,8 @@ export const clusterVersions = {
   directories: 13,
   sharedState: 14,
   valueTypes: 15,
-  current: 15,
+  guards: 16,
+  current: 16,
 } as const;
 
 /** Stands in for the ID in `set-aside`, for data or certificates that have no cluster ID. */

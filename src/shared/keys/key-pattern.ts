@@ -50,18 +50,29 @@ export function compileContains(
 }
 
 /** Returns the literal prefix that every matching key starts with, byte for byte. */
-export function literalPrefix(pattern: string, { ignoreCase }: PatternOptions = {}): string {
-  // The literal prefix ends at the first character that can match different byte sequences. This includes U+FFFD, which
+export function literalPrefix(pattern: string, options: PatternOptions = {}): string {
+  return leadingLiterals(pattern.matchAll(tokens), options).join('');
+}
+
+/** Like `literalPrefix`, for the end of the key. */
+export function literalSuffix(pattern: string, options: PatternOptions = {}): string {
+  return leadingLiterals([...pattern.matchAll(tokens)].reverse(), options)
+    .reverse()
+    .join('');
+}
+
+function leadingLiterals(all: Iterable<RegExpExecArray>, { ignoreCase }: PatternOptions): string[] {
+  // The literal text ends at the first character that can match different byte sequences. This includes U+FFFD, which
   // also matches invalid UTF-8 in a key.
   const ambiguous = ignoreCase ? /[a-z\P{ASCII}]/iu : /\ufffd/;
-  let prefix = '';
-  for (const { 0: token, groups } of pattern.matchAll(tokens)) {
+  const literals: string[] = [];
+  for (const { 0: token, groups } of all) {
     const character = groups?.escaped ?? token;
     if (token === '*' || token === '?' || groups?.set !== undefined) break;
     if (ambiguous.test(character)) break;
-    prefix += character;
+    literals.push(character);
   }
-  return prefix;
+  return literals;
 }
 
 /** Escapes glob characters so that the pattern matches `text` literally. */

@@ -161,6 +161,8 @@ export class StoreModel {
       case 'setRetention':
       case 'purge':
         throw new Error('the model of retention is in test/support/kv/past-model.ts');
+      case 'refuse':
+        return { type: 'rejected', reason: 'guards' };
       case 'setSubject':
         // The model implements cluster version 1, which has no users or roles.
         return {

@@ -31,6 +31,7 @@ import {
   clusterRpcs,
 } from '../../../src/node/server/administration/cluster-service.ts';
 import { gossipRpcs } from '../../../src/node/server/administration/gossip-service.ts';
+import { guardRpcs } from '../../../src/node/server/administration/guard-service.ts';
 import { observationRpcs } from '../../../src/node/server/administration/observation-service.ts';
 import { policyRpcs } from '../../../src/node/server/administration/policy-service.ts';
 import { revocationRpcs } from '../../../src/node/server/administration/revocation-service.ts';
@@ -169,6 +170,7 @@ export class TestServer {
     const rpcs = [
       ...kvRpcs(store),
       ...keysRpcs({ store, statistics }),
+      ...guardRpcs({ node, writer, authorization: this.users }),
       ...etcdRpcs({
         ...operators,
         store,
@@ -430,8 +432,6 @@ function answerOf<Response>(
   return { code, details: error?.details ?? '', response, error: error ?? undefined };
 }
 
-function rejectUnmanaged(): Promise<never> {
-  return Promise.reject(
-    new MokvError('CONDITION_FAILED', 'the node does not manage its own certificates'),
-  );
+async function rejectUnmanaged(): Promise<never> {
+  throw new MokvError('CONDITION_FAILED', 'the node does not manage its own certificates');
 }

@@ -174,7 +174,7 @@ function toFullMessage(command: Command): mokv.v1.ICommand {
   const message = toCommandMessage(command);
   const { request, user, note, changeset } = command;
   if (request !== undefined) {
-    const untyped = withoutValueTypes(command);
+    const untyped = withoutValueTypes((command.type === 'refuse' && command.of) || command);
     const hashed = untyped === command ? message : toCommandMessage(untyped);
     const commandHash = extendHash(emptyHash, 0, CommandMessage.encode(hashed).finish());
     const { client, sequence, firstOpen } = request;

@@ -94,6 +94,7 @@ function readMaintenanceCommand(
 ): Exclude<LoggedCommand, { type: 'rejected' }> {
   if (typeof message.compact === 'number') return { type: 'compact', revision: message.compact };
   if (message.firstRevision) return { type: 'firstRevision' };
+  if (message.refuse) return { type: 'refuse' };
   if (message.setLimits) return { type: 'setLimits', limits: readLimits(message.setLimits) };
   if (message.setRetention) return { type: 'setRetention', ...readSetting(message.setRetention) };
   if (message.purge) return { type: 'purge', ...readBounds(message.purge) };

@@ -20,6 +20,7 @@ type Feature = [
 
 /** Newest first. */
 const features: readonly Feature[] = [
+  ['guards', 'guards', (part) => part.type === 'refuse' || changesGuards(part)],
   ['sharedState', 'shared cluster state', changesSharedState],
   ['trust', 'credential management', changesTrust],
   ['wallClock', 'the empty-key condition', (part) => hasPart(part, hasEmptyCondition)],
@@ -47,6 +48,11 @@ export function findUnsupportedFeature(version: number, command: Part): string |
     if (isUsedBy(command)) return feature;
   }
   return findUnsupportedData(command);
+}
+
+export function changesGuards(part: Part): boolean {
+  if (part.type !== 'setSubject' && part.type !== 'finishRestore') return false;
+  return Boolean(part.trust?.guards ?? part.trust?.removeGuards);
 }
 
 function changesSharedState(part: Part): boolean {

@@ -66,6 +66,8 @@ type Change<Value> =
   | { readonly type: 'compact'; readonly revision: number }
   /** Advances a store from revision 0 to 1, the revision of an empty etcd store. */
   | { readonly type: 'firstRevision' }
+  /** Stands in for a write that the leader has refused. `of` is that write, and is logged only as its hash. */
+  | { readonly type: 'refuse'; readonly of?: Command }
   | { readonly type: 'setLimits'; readonly limits: StateLimits }
   | ({ readonly type: 'setRetention' } & RuleSetting)
   | ({ readonly type: 'setSubject' } & SubjectChange)

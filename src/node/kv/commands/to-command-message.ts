@@ -18,6 +18,8 @@ export function toCommandMessage(command: Command): mokv.v1.ICommand {
       return { compact: command.revision };
     case 'firstRevision':
       return { firstRevision: true };
+    case 'refuse':
+      return { refuse: true };
     case 'setLimits':
       return { setLimits: command.limits };
     case 'setRetention':

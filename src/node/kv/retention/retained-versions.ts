@@ -3,6 +3,7 @@ import { type ByteString, bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { Footprint } from '../footprint.ts';
 import { type KeyRange, rangeOfKey } from '../key-range.ts';
 import { stripAuthor } from '../stamp.ts';
+import { bytesIn } from '../tree/item-tree.ts';
 import { type Item, Items } from '../tree/items.ts';
 import { noItem, pack } from '../tree/packed-item.ts';
 import { decodeRetained, encodeVersion, type RetainedVersion } from './retained-record.ts';
@@ -40,7 +41,8 @@ export class RetainedVersions {
   }
 
   bytesIn(range: KeyRange): number {
-    return this.#tree.clone().removeRange(...toTreeRange(range)).bytes;
+    const [start, end] = toTreeRange(range);
+    return bytesIn(this.#tree.root, { start, end });
   }
 
   *in(range: KeyRange): Generator<RetainedVersion> {

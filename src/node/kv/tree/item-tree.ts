@@ -1,4 +1,6 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
+import { sum } from '../../../shared/sum.ts';
+import type { KeyRange } from '../key-range.ts';
 import {
   findItemIndex,
   insertItem,
@@ -72,6 +74,24 @@ export function rank(node: TreeNode, key: ByteString): number {
   let before = rank(childAt(node, index), key);
   for (let at = 0; at < index; at += 1) before += childAt(node, at).size;
   return before;
+}
+
+/** Returns the size of the keys and values in a range. Only the leaves at its two ends are read. */
+export function bytesIn(root: TreeNode, { start, end }: KeyRange): number {
+  return Math.max(
+    (end === undefined ? root.bytes : bytesBefore(root, end)) - bytesBefore(root, start),
+    0,
+  );
+}
+
+function bytesBefore(node: TreeNode, key: ByteString): number {
+  if (isLeaf(node)) {
+    const slots = node.slots.slice(0, lowerBound(node, key));
+    return sum(slots, (slot) => summaryOfShape(node.page.shapeAt(slot)).bytes);
+  }
+  const index = findChildIndex(node, key);
+  const before = sum(node.children.slice(0, index), ({ bytes }) => bytes);
+  return before + bytesBefore(childAt(node, index), key);
 }
 
 /** A traversal of [start, end). An omitted bound leaves that side open. */
