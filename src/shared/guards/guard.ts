@@ -11,6 +11,9 @@ export const guardLimits = {
   totalBytesMax: 1024 * 1024,
 } as const;
 
+/** A quota is reported as nearly full from this share. */
+export const quotaWarningShare = 0.9;
+
 export const schemaFormats = ['json', 'yaml'] as const;
 
 export type SchemaFormat = (typeof schemaFormats)[number];
