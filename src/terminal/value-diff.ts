@@ -21,7 +21,8 @@ const limits = {
 
 /**
  * Shows the changed lines of a value with their context, and highlights the changed words. An undefined value means
- * that the key does not exist. The lines are neither wrapped nor fully escaped.
+ * that the key does not exist. The lines are neither wrapped nor fully escaped. For stored values, call
+ * `valueDiff(...secrets.maskChange(key, before, after))`, because two masked secrets would otherwise look the same.
  */
 export function valueDiff(before: Uint8Array | undefined, after: Uint8Array | undefined): Line[] {
   if (before && after && Buffer.compare(before, after) === 0) return [note('the same value')];

@@ -4,10 +4,23 @@ import { GuardIndex } from './guard-index.ts';
 
 export const mask = '••••';
 
-const maskBytes = Buffer.from(mask);
+const limits = {
+  /** Each password that only one version has costs a search of the other. With more, both are masked whole. */
+  searchedPasswordsMax: 100,
+} as const;
+
+// Values are searched as Latin-1, so that any bytes survive. That rules out \s, which matches a byte of "à".
+const masks = {
+  same: Buffer.from(mask).toString('latin1'),
+  changed: Buffer.from(`${mask} (changed)`).toString('latin1'),
+} as const;
 const privateKey = /-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY/;
-/** A password may contain a raw @, so it extends to the last one before the path. */
-const urlPassword = /(:\/\/[^\s:/?#]*:)[^\s/"]+(?=@)/g;
+/** Consumes the rest of the URL even if it has no @, which keeps the time linear. JSON may escape the slashes. */
+const urlUser = /(:\\?\/\\?\/[^\0- ":/?#[]*:)(.*?)(?=:\\?\/\\?\/|[\0- "]|$)/g;
+const urlParameter = /([?&;](?:password|pwd)=)([^\0- "&]+)/gi;
+
+/** A value, or undefined where the key does not exist. */
+type Version = Uint8Array | undefined;
 
 /** Decides what is displayed in place of a value. Masking is not a permission. */
 export class Secrets {
@@ -15,24 +28,98 @@ export class Secrets {
   static readonly builtIn = new Secrets(builtInGuards);
   /** Masks nothing. */
   static readonly revealed = new Secrets(undefined);
-  readonly #index: GuardIndex<Guard> | undefined;
+  readonly #hasKey: ((key: string) => boolean) | undefined;
 
-  constructor(guards: readonly Guard[] | undefined) {
-    this.#index = guards && new GuardIndex(guards.filter(({ secret }) => secret));
+  /** @param guards or a function that tells which keys are secrets */
+  constructor(guards: readonly Guard[] | ((key: string) => boolean) | undefined) {
+    if (typeof guards !== 'object') this.#hasKey = guards;
+    else {
+      const index = new GuardIndex(guards.filter(({ secret }) => secret));
+      this.#hasKey = (key) => index.find(key).length > 0;
+    }
   }
 
   /** Whether a guard makes the key's whole value a secret. */
   hasKey(key: string): boolean {
-    return this.#index !== undefined && this.#index.find(key).length > 0;
+    return this.#hasKey?.(key) ?? false;
   }
 
-  /** Returns the value to display, which is `value` itself if it holds no secret. */
-  mask(key: string, value: Uint8Array): Uint8Array {
-    if (this.#index === undefined || value.length === 0) return value;
-    if (this.hasKey(key)) return maskBytes;
-    const text = bufferOf(value).toString('latin1');
-    if (privateKey.test(text)) return maskBytes;
-    const masked = text.replace(urlPassword, `$1${maskBytes.toString('latin1')}`);
+  /**
+   * Returns the value to display, which is `value` itself if it holds no secret. Mask before truncating. If `value` is
+   * already only the start, pass the whole size, so that a password is masked even if its end is missing.
+   */
+  mask(key: string, value: Uint8Array, sizeBytes: number = value.length): Uint8Array {
+    if (this.#hasKey === undefined) return value;
+    const text = this.hasKey(key) ? undefined : latin1Of(value);
+    if (text === undefined || privateKey.test(text)) return maskWhole(value, masks.same);
+    const masked = replacePasswords(text, () => masks.same, sizeBytes > value.length);
     return masked === text ? value : Buffer.from(masked, 'latin1');
   }
+
+  /** Masks two versions for a diff. A secret that differs is marked as changed, and neither shows the other's secret. */
+  maskChange(key: string, before: Version, after: Version): [before: Version, after: Version] {
+    if (this.#hasKey === undefined) return [before, after];
+    if (!before?.length || !after?.length || Buffer.compare(before, after) === 0)
+      return [before && this.mask(key, before), after && this.mask(key, after)];
+    const [old, next] = [latin1Of(before), latin1Of(after)];
+    const isWhole = this.hasKey(key) || privateKey.test(old) || privateKey.test(next);
+    const [a, b] = (isWhole ? undefined : maskUrls(old, next)) ?? [masks.same, masks.changed];
+    return [
+      a === old ? before : Buffer.from(a, 'latin1'),
+      b === next ? after : Buffer.from(b, 'latin1'),
+    ];
+  }
+}
+
+function latin1Of(value: Uint8Array): string {
+  return bufferOf(value).toString('latin1');
+}
+
+/** An empty value stays visible, because it is a common mistake and no secret. */
+function maskWhole(value: Uint8Array, text: string): Uint8Array {
+  return value.length === 0 ? value : Buffer.from(text, 'latin1');
+}
+
+/** Masks the passwords in two different texts. Returns undefined if that is not enough, as when an edit broke a URL. */
+function maskUrls(old: string, next: string): [string, string] | undefined {
+  const [a, b] = [findPasswords(old), findPasswords(next)];
+  const unshared = [...a.passwords.symmetricDifference(b.passwords)];
+  if (unshared.length > limits.searchedPasswordsMax) return undefined;
+  if (unshared.some((one) => a.masked.includes(one) !== b.masked.includes(one))) return undefined;
+  // Without a new password, equal texts mean that the passwords have only changed places.
+  const isMoved = a.masked === b.masked && b.passwords.isSubsetOf(a.passwords);
+  const isChanged = (one: string): boolean =>
+    isMoved || (a.passwords.size > 0 && !a.passwords.has(one));
+  return [a.masked, replacePasswords(next, (one) => (isChanged(one) ? masks.changed : masks.same))];
+}
+
+function findPasswords(text: string): { passwords: Set<string>; masked: string } {
+  const passwords = new Set<string>();
+  const masked = replacePasswords(text, (one) => {
+    passwords.add(one);
+    return masks.same;
+  });
+  return { passwords, masked };
+}
+
+function replacePasswords(
+  text: string,
+  replace: (password: string) => string,
+  isCut = false,
+): string {
+  return text
+    .replace(urlUser, (all, start: string, rest: string, at: number) => {
+      const length = passwordLength(rest, isCut && at + all.length === text.length);
+      return length > 0 ? start + replace(rest.slice(0, length)) + rest.slice(length) : all;
+    })
+    .replace(urlParameter, (_, start: string, password: string) => start + replace(password));
+}
+
+/** People leave @ and / unescaped, so a password extends to the last @ before the path. Digits before a / are a port. */
+function passwordLength(rest: string, isCut: boolean): number {
+  if (/^\d+\\?\//.test(rest)) return 0;
+  const firstAt = rest.indexOf('@');
+  const path = firstAt < 0 ? -1 : rest.indexOf('/', firstAt);
+  if (path >= 0) return rest.lastIndexOf('@', path);
+  return isCut ? rest.length : rest.lastIndexOf('@');
 }
