@@ -15997,6 +15997,9 @@ export namespace mokv {
             /** RememberedOutcome noCounter */
             noCounter?: (Uint8Array|null);
 
+            /** RememberedOutcome refused */
+            refused?: (boolean|null);
+
             /** RememberedOutcome previous */
             previous?: (mokv.v1.IRememberedItem|null);
 
@@ -16007,7 +16010,7 @@ export namespace mokv {
             overflows?: (boolean|null);
 
             /** RememberedOutcome kind */
-            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter");
+            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter"|"refused");
         }
 
         /** Represents a RememberedOutcome. */
@@ -16064,6 +16067,9 @@ export namespace mokv {
             /** RememberedOutcome noCounter. */
             noCounter?: (Uint8Array|null);
 
+            /** RememberedOutcome refused. */
+            refused?: (boolean|null);
+
             /** RememberedOutcome previous. */
             previous?: (mokv.v1.IRememberedItem|null);
 
@@ -16074,7 +16080,7 @@ export namespace mokv {
             overflows: boolean;
 
             /** RememberedOutcome kind. */
-            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter");
+            kind?: ("set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter"|"refused");
 
             /**
              * Creates a new RememberedOutcome instance using the specified properties.

@@ -44850,10 +44850,11 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [conditionFailed] RememberedOutcome conditionFailed
              * @property {string|null} [notFound] RememberedOutcome notFound
              * @property {Uint8Array|null} [noCounter] RememberedOutcome noCounter
+             * @property {boolean|null} [refused] RememberedOutcome refused
              * @property {mokv.v1.IRememberedItem|null} [previous] RememberedOutcome previous
              * @property {string|null} [counter] RememberedOutcome counter
              * @property {boolean|null} [overflows] RememberedOutcome overflows
-             * @property {"set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter"} [kind] RememberedOutcome kind
+             * @property {"set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter"|"refused"} [kind] RememberedOutcome kind
              */
 
             /**
@@ -44991,6 +44992,14 @@ export const mokv = $root.mokv = (() => {
             RememberedOutcome.prototype.noCounter = null;
 
             /**
+             * RememberedOutcome refused.
+             * @member {boolean|null|undefined} refused
+             * @memberof mokv.v1.RememberedOutcome
+             * @instance
+             */
+            RememberedOutcome.prototype.refused = null;
+
+            /**
              * RememberedOutcome previous.
              * @member {mokv.v1.IRememberedItem|null|undefined} previous
              * @memberof mokv.v1.RememberedOutcome
@@ -45019,12 +45028,12 @@ export const mokv = $root.mokv = (() => {
 
             /**
              * RememberedOutcome kind.
-             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter"|undefined} kind
+             * @member {"set"|"delete"|"deleteRange"|"touch"|"txn"|"lease"|"revoked"|"expired"|"staged"|"restored"|"rejected"|"conditionFailed"|"notFound"|"noCounter"|"refused"|undefined} kind
              * @memberof mokv.v1.RememberedOutcome
              * @instance
              */
             $Object.defineProperty(RememberedOutcome.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "lease", "revoked", "expired", "staged", "restored", "rejected", "conditionFailed", "notFound", "noCounter"]),
+                get: $util.oneOfGetter($oneOfFields = ["set", "delete", "deleteRange", "touch", "txn", "lease", "revoked", "expired", "staged", "restored", "rejected", "conditionFailed", "notFound", "noCounter", "refused"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -45092,6 +45101,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 17, wireType 2 =*/138).string(message.counter);
                 if (message.overflows != null && $Object.hasOwnProperty.call(message, "overflows"))
                     writer.uint32(/* id 18, wireType 0 =*/144).bool(message.overflows);
+                if (message.refused != null && $Object.hasOwnProperty.call(message, "refused"))
+                    writer.uint32(/* id 19, wireType 0 =*/152).bool(message.refused);
                 return writer;
             };
 
@@ -45220,6 +45231,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.noCounter = reader.bytes();
+                            continue;
+                        }
+                    case 19: {
+                            if (wireType !== 0)
+                                break;
+                            message.refused = reader.bool();
                             continue;
                         }
                     case 16: {

@@ -1,4 +1,3 @@
-import { refused } from './client-sessions.ts';
 import type { CommandOutcome, FailedOutcome, LoggedCommand, LoggedOf } from './commands/command.ts';
 import type { Keyspace } from './keyspace.ts';
 import type { Lease } from './leases.ts';
@@ -44,7 +43,7 @@ export function applyCommand(
     case 'expire':
       return expire(keys, command.keysMax);
     case 'refuse':
-      return refused;
+      return { type: 'refused' };
     case 'firstRevision':
       if (keys.revision === 0) keys.forceRevision();
       return { type: 'done', revision: keys.revision };

@@ -152,7 +152,7 @@ export class ClientSessions {
     const session = this.#latest && this.#getWritable(this.#latest.client);
     invariant(session !== undefined, 'the session must exist when its request completes');
     // A refusal is final only for a client that numbers its own requests. A user who chose the ID may try it again.
-    if (outcome === refused && firstOpen === 0) this.#queue(session);
+    if (outcome.type === 'refused' && firstOpen === 0) this.#queue(session);
     else
       this.#add(session, {
         sequence,
@@ -362,12 +362,6 @@ interface StoredSession extends ClientSession {
   /** The eviction queue that holds this session. Undefined while the session's first request is being applied. */
   queue: TimeOrder<ByteString> | undefined;
 }
-
-/** The outcome of a `refuse` command, unless an earlier attempt of its write was applied. */
-export const refused = {
-  type: 'rejected',
-  reason: 'the write was refused by a guard, or because the store was full',
-} as const satisfies CommandOutcome;
 
 type RequestName = Pick<RequestKey, 'client' | 'sequence'>;
 

@@ -22,7 +22,7 @@ export interface Trust {
   readonly backups?: BackupCoverage | undefined;
   readonly policy?: ClusterPolicy | undefined;
   readonly gossipKeys?: ClusterGossipKeys | undefined;
-  /** Keyed by name. The leader enforces them (server/store/write-gate.ts), and the state machine doesn't. */
+  /** Keyed by name. The leader enforces them (server/store/gate/), and the state machine doesn't. */
   readonly guards: ReadonlyMap<string, Guard>;
 }
 

@@ -1,6 +1,8 @@
+import type { Command } from '../kv/commands/command.ts';
 import { type CommandFormat, encodeCommands } from '../kv/commands/command-codec.ts';
 import type { Store } from '../kv/store.ts';
 import type { StoreSummary } from '../kv/store-summary.ts';
+import { isChecked, type RoundCheck, type WriteCheck } from '../kv/write-check.ts';
 import type { Entry } from '../raft/entry.ts';
 import type { ServerId } from '../raft/membership/configuration.ts';
 import type { Raft } from '../raft/raft.ts';
@@ -19,6 +21,7 @@ interface ReplicaState {
   readonly views: PinnedViews;
   readonly isCaughtUpLeader: boolean;
   readonly elapsedMs: number;
+  readonly writeCheck: WriteCheck | undefined;
 }
 
 interface BatcherOptions {
@@ -32,6 +35,10 @@ interface BatcherOptions {
   readonly wake: () => void;
 }
 
+type Batches = ReturnType<Proposals['takeBatches']>;
+type CommandTest = ((command: Command) => boolean) | undefined;
+type Take = (mustWait?: CommandTest, check?: RoundCheck) => Batches;
+
 /** Turns queued commands into log entries, and decides which commands wait for a later one. */
 export class Batcher {
   readonly #options: BatcherOptions;
@@ -39,6 +46,10 @@ export class Batcher {
   readonly #largeWrites: LargeWrites;
   readonly #hold = new BatchHold();
   #hasHoldTimer = false;
+  /** The index of the last entry that was proposed here. */
+  #lastIndex = 0;
+  /** Whether writes wait for an entry to be applied before they can be checked. */
+  #awaitsEntry = false;
 
   constructor(options: BatcherOptions) {
     const { id, raft, ports } = options;
@@ -78,6 +89,7 @@ export class Batcher {
         proposals.rejectWithQueued(batches.slice(position).flat(), result);
         return;
       }
+      this.#lastIndex = result.index;
       elapsed.onLogged(elapsedMs);
       proposals.onProposed(result, waiting);
       this.#hold.onProposed(result.index, waiting.length);
@@ -100,21 +112,19 @@ export class Batcher {
     this.#formats.onApplied(entry);
     const pauseMs = this.#largeWrites.onApplied(entry.index, ports.now());
     if (pauseMs !== undefined) ports.later(pauseMs, wake);
+    if (this.#awaitsEntry) wake();
+    this.#awaitsEntry = false;
   }
 
-  #nextBatches(
-    format: CommandFormat,
-    timeMs: number,
-    now: number,
-  ): ReturnType<Proposals['takeBatches']> {
+  #nextBatches(format: CommandFormat, timeMs: number, now: number): Batches {
     const { raft, replica, proposals } = this.#options;
     const { isLeader, clusterVersion, raisesVersionAlone, logCapacity } = raft;
-    if (isLeader && proposals.needsVersionAbove(clusterVersion)) {
-      // A waiting command needs a higher cluster version. A single-node cluster defers its version upgrade until its
-      // first write, so propose an empty batch to trigger the upgrade.
-      if (raisesVersionAlone) return [[]];
-      proposals.rejectUnsupported(clusterVersion, raft.status(now).versionHolders);
-    }
+    const { writeCheck } = replica;
+    const needsVersion = isLeader && proposals.needsVersionAbove(clusterVersion);
+    // A single-node cluster defers its version upgrade until its first write, so propose an empty batch to trigger the
+    // upgrade. The check depends on the version too.
+    if (isLeader && raisesVersionAlone && (needsVersion || writeCheck)) return [[]];
+    if (needsVersion) proposals.rejectUnsupported(clusterVersion, raft.status(now).versionHolders);
     const allowance = this.#largeWrites.allowance(
       isLeader ? logCapacity : 'ample',
       now,
@@ -123,6 +133,34 @@ export class Batcher {
     const isRestoring = proposals.isFinishingRestore && replica.summary.stagedBytes > 0;
     const isCurrent = replica.isCaughtUpLeader && !isRestoring;
     const mustWait = isLeader ? waitsForExpiry(replica.store, timeMs, isCurrent) : undefined;
-    return proposals.takeBatches(format, allowance, mustWait);
+    const take: Take = (waits, check) =>
+      proposals.takeBatches(format, allowance, either(waits, mustWait), check);
+    return isLeader && writeCheck ? this.#takeChecked(writeCheck, take) : take();
   }
+
+  #takeChecked(writeCheck: WriteCheck, take: Take): Batches {
+    const { raft, replica, proposals, wake } = this.#options;
+    // Until then, the store may lack guards or keys that a write would meet.
+    this.#awaitsEntry =
+      !replica.isCaughtUpLeader || proposals.isChangingGuards || proposals.isFinishingRestore;
+    if (this.#awaitsEntry) return take(isChecked);
+    const [{ term, clusterVersion }, { store }, { waiting }] = [raft, replica, proposals];
+    const { length } = waiting;
+    const check = writeCheck.begin({
+      store,
+      term,
+      lastIndex: this.#lastIndex,
+      clusterVersion,
+      waiting,
+    });
+    const batches = take(check.mustWait, check);
+    // Without an entry, there is no disk write whose end would start the next round.
+    const hasProgressed = check.mustWait !== undefined || proposals.waiting.length < length;
+    if (batches.length === 0 && hasProgressed && proposals.hasWaiting) wake();
+    return batches;
+  }
+}
+
+function either(first: CommandTest, second: CommandTest): CommandTest {
+  return first && second ? (command) => first(command) || second(command) : (first ?? second);
 }

@@ -12,7 +12,11 @@ import { invariant } from '../../shared/invariant.ts';
 import { sum } from '../../shared/sum.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
-import { findUnsupportedFeature, hasValueTypes } from '../kv/commands/command-versions.ts';
+import {
+  changesGuards,
+  findUnsupportedFeature,
+  hasValueTypes,
+} from '../kv/commands/command-versions.ts';
 import {
   encodedSubjectsBytes,
   noSubjects,
@@ -20,6 +24,7 @@ import {
   withSubjectChange,
 } from '../kv/subjects.ts';
 import { encodedTrustBytes } from '../kv/trust.ts';
+import type { Proposal, RoundCheck } from '../kv/write-check.ts';
 import type { Proposed, RaftRejection } from '../raft/output.ts';
 import { DeferredCommands } from './deferred-commands.ts';
 import type { Allowance } from './large-writes.ts';
@@ -47,10 +52,8 @@ const limits = {
   waitingMax: 65_536,
 } as const;
 
-interface QueuedProposal {
-  readonly command: Command;
+interface QueuedProposal extends Proposal {
   readonly bytes: number;
-  readonly done: Done<CommandOutcome>;
   readonly sequence: object | undefined;
 }
 
@@ -69,7 +72,7 @@ export class Proposals {
   readonly #waitingBytesMax: number;
   #waiting: QueuedProposal[] = [];
   #waitingBytes = 0;
-  #finishingRestores = 0;
+  readonly #open = { restores: 0, guardChanges: 0 };
   /**
    * Pending entries by index. An index can have several: a re-elected leader may reuse the index of an earlier entry
    * that is still undecided, because another node may hold that entry and win an election.
@@ -105,7 +108,16 @@ export class Proposals {
 
   /** Whether a command that replaces all keys is queued or in flight. */
   get isFinishingRestore(): boolean {
-    return this.#finishingRestores > 0;
+    return this.#open.restores > 0;
+  }
+
+  /** Whether a change of guards is queued or in flight. */
+  get isChangingGuards(): boolean {
+    return this.#open.guardChanges > 0;
+  }
+
+  get waiting(): readonly Proposal[] {
+    return this.#waiting;
   }
 
   add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
@@ -121,15 +133,17 @@ export class Proposals {
       );
       return;
     }
-    const callback = command.type === 'finishRestore' ? this.#countRestore(done) : done;
+    let callback = done;
+    if (command.type === 'finishRestore') callback = this.#count('restores', done);
+    else if (changesGuards(command)) callback = this.#count('guardChanges', done);
     this.#waiting.push({ command, bytes, done: callback, sequence });
     this.#waitingBytes += bytes;
   }
 
-  #countRestore(done: Done<CommandOutcome>): Done<CommandOutcome> {
-    this.#finishingRestores += 1;
+  #count(kind: 'restores' | 'guardChanges', done: Done<CommandOutcome>): Done<CommandOutcome> {
+    this.#open[kind] += 1;
     return (...result) => {
-      this.#finishingRestores -= 1;
+      this.#open[kind] -= 1;
       done(...result);
     };
   }
@@ -164,22 +178,25 @@ export class Proposals {
   /**
    * Dequeues the commands for the next disk write, grouped by log entry. In the `single` format (used with Go mökv
    * members), rejects commands that Go mökv cannot read. Commands that match `mustWait` stay queued, as do later
-   * commands that must be applied after them.
+   * commands that must be applied after them. `check` may reject or replace the others.
    */
   takeBatches(
     format: CommandFormat,
     allowance: Allowance,
     mustWait?: (command: Command) => boolean,
+    check?: RoundCheck,
   ): readonly (readonly QueuedProposal[])[] {
     const entries: QueuedProposal[][] = [];
     let current: QueuedProposal[] = [];
     let bytes = 0;
     const taken = mustWait ? this.#takeReady(allowance, mustWait) : this.#takeWrite(allowance);
-    for (const waiting of taken) {
-      if (format === 'single' && !fitsSingle(waiting.command)) {
-        waiting.done(mixedClusterError(), undefined);
+    for (const queued of taken) {
+      if (format === 'single' && !fitsSingle(queued.command)) {
+        queued.done(mixedClusterError(), undefined);
         continue;
       }
+      const waiting = check ? check.admit(queued) : queued;
+      if (waiting === undefined) continue;
       const isFull =
         format === 'single' ||
         current.length >= limits.entryCommandsMax ||

@@ -2,6 +2,7 @@ import type { Command, CommandOutcome } from '../kv/commands/command.ts';
 import { dropStaged } from '../kv/staged-restore.ts';
 import { Store } from '../kv/store.ts';
 import type { StoreSummary } from '../kv/store-summary.ts';
+import type { WriteCheck } from '../kv/write-check.ts';
 import { type Entry, entryTypes, type SnapshotMeta } from '../raft/entry.ts';
 import {
   type Configuration,
@@ -59,6 +60,7 @@ export class Replica {
   readonly views: PinnedViews;
   /** Called when the log, the store, the role or the leader changes. */
   onActivity: (() => void) | undefined;
+  writeCheck: WriteCheck | undefined;
   readonly #raft: Raft;
   readonly #ports: ReplicaPorts;
   readonly #proposals: Proposals;

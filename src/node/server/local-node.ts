@@ -6,6 +6,7 @@ import type { Retention } from '../kv/retention/retention.ts';
 import type { Store } from '../kv/store.ts';
 import type { StoreView } from '../kv/store-state.ts';
 import type { StoreSummary } from '../kv/store-summary.ts';
+import type { WriteCheck } from '../kv/write-check.ts';
 import type { Leader } from '../raft/output.ts';
 import type { LocalFreshness, RaftStatus } from '../raft/status.ts';
 import type { PinnedViews } from '../runtime/memory/pinned-views.ts';
@@ -64,6 +65,8 @@ export interface LocalNode extends StoreClock {
     done: (error: Error | undefined, outcome: CommandOutcome | undefined) => void,
     sequence?: object,
   ): void;
+  /** Makes every later command pass `check` before this node proposes it. */
+  checkWritesWith(check: WriteCheck): void;
   /** Resolves once this node has applied all writes acknowledged before the call. Rejects with NO_LEADER. */
   readBarrier(): Promise<void>;
   /**

@@ -43,6 +43,9 @@ export function createLocalNode(
       }
       replica.propose(command, done, sequence);
     },
+    checkWritesWith: (check) => {
+      replica.writeCheck = check;
+    },
     readBarrier: () => fromCallback((done) => replica.readBarrier(done)),
     read: (actor) => {
       actor.reauthorize();

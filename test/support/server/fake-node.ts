@@ -11,6 +11,7 @@ import { Store } from '../../../src/node/kv/store.ts';
 import type { StoreView } from '../../../src/node/kv/store-state.ts';
 import type { Item } from '../../../src/node/kv/tree/items.ts';
 import type { RevokedCertificate } from '../../../src/node/kv/trust.ts';
+import type { Proposal, WriteCheck } from '../../../src/node/kv/write-check.ts';
 import type { Leader } from '../../../src/node/raft/output.ts';
 import type { LocalFreshness, RaftStatus } from '../../../src/node/raft/status.ts';
 import { PinnedViews } from '../../../src/node/runtime/memory/pinned-views.ts';
@@ -18,6 +19,7 @@ import type { MemoryPool } from '../../../src/node/runtime/memory/pool.ts';
 import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
 import type { Actor } from '../../../src/node/server/actor.ts';
 import type { ChangeListener, LocalNode, NodeStatus } from '../../../src/node/server/local-node.ts';
+import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
 import { type ByteString, byteStringOfText } from '../../../src/shared/keys/byte-string.ts';
 import { raiseVersion } from '../kv/store-model.ts';
@@ -61,6 +63,7 @@ export class FakeNode implements LocalNode {
   readonly listeners = new Set<ChangeListener>();
   #store = new Store();
   #versionHolders: readonly string[] = [];
+  #check: WriteCheck | undefined;
 
   #viewsIn(pool: MemoryPool): PinnedViews {
     const ports = {
@@ -139,11 +142,28 @@ export class FakeNode implements LocalNode {
   submit(actor: Actor, command: Command, done: Parameters<LocalNode['submit']>[2]): void {
     Promise.try(() => {
       actor.reauthorize();
-      return this.propose(command);
-    }).then(
-      (outcome) => done(undefined, outcome),
-      (error: Error) => done(error, undefined),
-    );
+      const admitted = this.#admit({ command, done });
+      return (
+        admitted &&
+        this.propose(admitted.command).then((outcome) => admitted.done(undefined, outcome))
+      );
+    }).catch((error: Error) => done(error, undefined));
+  }
+
+  checkWritesWith(check: WriteCheck): void {
+    this.#check = check;
+  }
+
+  #admit(proposal: Proposal): Proposal | undefined {
+    if (this.#check === undefined) return proposal;
+    const store = this.#store;
+    const clusterVersion =
+      this.#versionHolders.length > 0 ? store.clusterVersion : clusterVersions.current;
+    const round = { store, term: this.term, lastIndex: 0, clusterVersion, waiting: [proposal] };
+    for (;;) {
+      const check = this.#check.begin(round);
+      if (check.mustWait === undefined) return check.admit(proposal);
+    }
   }
 
   async readBarrier(): Promise<void> {

@@ -276,6 +276,8 @@ export type FailedOutcome =
   /** The key's value is not a 64-bit integer, or the sum overflows. */
   | { readonly type: 'noCounter'; readonly key: ByteString; readonly overflows: boolean }
   | { readonly type: 'leaseExists' }
+  /** The leader refused the first attempt of this request (write-check.ts). */
+  | { readonly type: 'refused' }
   | { readonly type: 'noRevision'; readonly why: 'compacted' | 'future' }
   /** The request ID was already used for a different command. */
   | { readonly type: 'requestReused' }

@@ -49,9 +49,11 @@ export class RetainedVersions {
     for (const [, stored] of this.#tree.entries(...toTreeRange(range))) yield decodeVersion(stored);
   }
 
-  lastOf(key: ByteString): RetainedVersion | undefined {
-    const [last] = this.#tree.entries(...toTreeRange(rangeOfKey(key))).reversed();
-    return last && decodeVersion(last[1]);
+  /** Returns the key's newest version, or with `nth` an older one, counting from 1. */
+  lastOf(key: ByteString, nth = 1): RetainedVersion | undefined {
+    const versions = this.#tree.entries(...toTreeRange(rangeOfKey(key)));
+    const position = versions.length - nth;
+    return position < 0 ? undefined : decodeVersion(versions.cursor().entryAt(position)[1]);
   }
 
   *records(): Generator<Uint8Array> {

@@ -52,6 +52,8 @@ export function toOutcomeMessage(outcome: CommandOutcome): Message {
       return { notFound: outcome.what };
     case 'noCounter':
       return { noCounter: bytesOf(outcome.key), overflows: outcome.overflows };
+    case 'refused':
+      return { refused: true };
     case 'done':
     case 'forgotten':
     case 'leaseExists':
@@ -70,6 +72,7 @@ export function parseOutcomeMessage(message: Message): CommandOutcome | undefine
   const { txn, lease, rejected, conditionFailed, noCounter, overflows } = message;
   if (noCounter)
     return { type: 'noCounter', key: byteStringOf(noCounter), overflows: overflows ?? false };
+  if (message.refused) return { type: 'refused' };
   if (txn) return parseTransaction(revision, txn);
   if (lease) {
     return { type: 'lease', revision, leaseId: lease.id ?? 0, ttlMs: lease.ttlMs ?? 0 };

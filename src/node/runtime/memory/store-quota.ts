@@ -87,6 +87,11 @@ export class StoreQuota {
     return this.#setting !== 0 && this.#store().bytes >= this.bytesMax;
   }
 
+  /** Whether the store is so far above what fits in memory that it must not even be rearranged. */
+  get isOverrun(): boolean {
+    return !this.isSet && this.#store().bytes >= limits.overshoot * this.bytesMax;
+  }
+
   get hasRules(): boolean {
     return Boolean(this.#store().retention?.rules.length);
   }

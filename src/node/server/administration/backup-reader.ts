@@ -228,6 +228,8 @@ export function accessToRestore(
   version: number,
   versionHolders: readonly string[],
 ): RestoredAccess {
+  if (backup.trust.guards.size > 0 && version < clusterVersions.guards)
+    throw clusterVersionError("this backup's guards", versionHolders);
   if (version >= clusterVersions.trust) {
     const { backups, ...saved } = withoutMembership(backup.trust);
     const inherited = inheritTrust({ ...backup, trust: saved }, withUsers);

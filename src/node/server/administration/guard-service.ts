@@ -138,12 +138,12 @@ function decide(
   };
   if (!(hasRules(guard) || isBuiltIn(name))) return { guard, trust: { removeGuards: [name] } };
   const change = { guards: [guard] };
-  checkGrowth(trust, withTrustChange(trust, change));
+  checkLimits(trust, withTrustChange(trust, change));
   return { guard, trust: change };
 }
 
 /** A restore adds the guards of a backup, and may leave more than the limits allow. Those can still be changed. */
-function checkGrowth(before: Trust, after: Trust): void {
+function checkLimits(before: Trust, after: Trust): void {
   const { guardsMax, totalBytesMax } = guardLimits;
   const countOf = ({ guards }: Trust): number =>
     [...guards.keys()].filter((name) => !isBuiltIn(name)).length;

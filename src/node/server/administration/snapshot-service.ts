@@ -212,7 +212,7 @@ class Restore {
     // case it is a lagging follower.
     if (!dryRun || withUsers) await node.readBarrier();
     // A new cluster is about to raise its version.
-    await reachesVersion(node, clusterVersions.valueTypes);
+    await reachesVersion(node, clusterVersions.guards);
     this.#version = usableClusterVersion(node);
     this.#backup.hasRecords = this.#version >= clusterVersions.valueTypes;
     if (withUsers && this.#version < clusterVersions.users)

@@ -142,6 +142,7 @@ export function toRecordedResult(
     case 'conditionFailed':
     case 'notFound':
     case 'noCounter':
+    case 'refused':
     case 'requestReused':
     case 'requestBeforeRestore':
     case 'requestForgotten':

@@ -50,6 +50,14 @@ export function outcomeToError(outcome: CommandOutcome, key?: string): MokvError
       return key ? keyNotFound(key) : new MokvError('NOT_FOUND', 'the key was not found');
     case 'noCounter':
       return counterError(outcome);
+    case 'refused':
+      return new MokvError(
+        'RESOURCE_EXHAUSTED',
+        'the write was refused by a guard, or because the store was full',
+        {
+          hint: 'nothing was written; write again to see whether it still is',
+        },
+      );
     case 'requestReused':
       return new MokvError(
         'ALREADY_EXISTS',

@@ -97,7 +97,8 @@ describe('StoreWrites', () => {
     expect(told.slice(3)).toEqual(['fourth OUTCOME_UNKNOWN']);
   });
 
-  it('rejects only writes that add data when the store is full', async () => {
+  it('rejects only writes that add data when the store is full, before cluster version 16', async () => {
+    node.holdVersion(15);
     node.limitStore(12);
     const writes = new StoreWrites(node, limits, anyLease);
     await writes.propose(callerNamed('a'), set('key 1'));

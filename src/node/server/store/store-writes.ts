@@ -1,4 +1,5 @@
 import { ChurningMap } from '../../../shared/churning-map.ts';
+import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import {
   leaderChange,
   loadingSnapshotError,
@@ -13,7 +14,8 @@ import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
 import type { Caller } from '../access/caller.ts';
 import { internal } from '../actor.ts';
-import type { LocalNode } from '../local-node.ts';
+import { type LocalNode, usableClusterVersion } from '../local-node.ts';
+import { WriteGate } from './gate/write-gate.ts';
 import type { LeasePermissions } from './lease-permissions.ts';
 import { validateRequestKey } from './sessions.ts';
 import { type ServiceLimits, writesMaxOf } from './store-limits.ts';
@@ -77,6 +79,9 @@ export class StoreWrites {
     this.#node = node;
     this.#limits = serviceLimits;
     this.#leases = leases;
+    node.checkWritesWith(
+      new WriteGate(() => (node.quota.isFull ? node.quota.checkGrowth(0) : undefined)),
+    );
   }
 
   /** Number of writes waiting to commit. */
@@ -139,12 +144,23 @@ export class StoreWrites {
     if (userInFlight >= this.#limits.writesPerUserMax + beyond) {
       return writeLimitError(`${userInFlight} writes by user "${user}"`);
     }
-    const isAdding = addedBytes(this.#node, command) > 0;
     return (
-      (isAdding ? this.#node.quota.checkGrowth(this.#addingBytes) : undefined) ??
+      this.#checkGrowth(command) ??
       checkRetainedDeletions(this.#node, caller, command) ??
       this.#leases.checkAttach(caller, command)
     );
+  }
+
+  #checkGrowth(command: Command): MokvError | undefined {
+    const node = this.#node;
+    if (addedBytes(node, command) === 0) return undefined;
+    const refusal = node.quota.checkGrowth(this.#addingBytes);
+    if (refusal?.metadata.reason !== 'store-full') return refusal;
+    // The gate can tell whether the write really grows the store.
+    if (usableClusterVersion(node) >= clusterVersions.guards && !node.quota.isOverrun)
+      return undefined;
+    const isRetry = command.request && node.read(internal).outcomeOf(command.request);
+    return isRetry ? undefined : refusal;
   }
 
   /**

@@ -44,6 +44,7 @@ const statusByReason: Readonly<Record<string, number>> = {
   'too-large': 413,
   encoding: 415,
   'store-full': 507,
+  quota: 507,
 };
 
 const headersByStatus: Readonly<Record<number, Reply['headers']>> = {
