@@ -23,6 +23,7 @@ const belowCommands = [
  */
 export const layers: Readonly<Record<string, readonly string[]>> = {
   'shared/': ['node:*', 'npm:{fastest-levenshtein,yaml}'],
+  'shared/guards/': ['shared/**', 'node:*', 'npm:{@cfworker/json-schema,js-yaml,re2js}'],
   'shared/version.ts': ['../package.json'],
   'api/': ['shared/**', 'node:*', 'npm:{@grpc/grpc-js,protobufjs}'],
   'pki/': ['shared/**', 'node:*', 'npm:{@peculiar/x509,reflect-metadata}'],

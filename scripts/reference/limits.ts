@@ -29,6 +29,8 @@ import { waitMs } from '../../src/node/server/store/timeout-queue.ts';
 import { documentCharsMax } from '../../src/shared/files/input.ts';
 import { limits as smallFiles } from '../../src/shared/files/small-file.ts';
 import { limits as text } from '../../src/shared/formats/text.ts';
+import { guardLimits as guards } from '../../src/shared/guards/guard.ts';
+import { schemaLimits as schemas } from '../../src/shared/guards/schema-work.ts';
 import { limits as sizes } from '../../src/shared/keys/size-limits.ts';
 import { count } from '../../src/shared/text/quantity.ts';
 import { limits as templates } from '../../src/supervisor/templates/step-budget.ts';
@@ -84,6 +86,28 @@ ${limitTable([
     invalid,
   ],
   ['Keys under retention deleted by one operation', number(retainedDeletionsMax), invalid],
+  [
+    'Guards',
+    `${number(guards.guardsMax)}, with ${bytes(guards.totalBytesMax)} of names and schemas in all`,
+    exhausted,
+  ],
+  ['Guard name', bytes(guards.nameBytesMax), invalid],
+  ['Schema', `${bytes(schemas.schemaBytesMax)} as JSON, and ${schemas.depthMax} levels`, invalid],
+  [
+    'Patterns in a schema',
+    `${number(schemas.patternCharsMax)} characters each, and ${number(schemas.patternSizeMax)} RE2 instructions in all`,
+    invalid,
+  ],
+  [
+    'Value with a schema',
+    `${bytes(schemas.valueBytesMax)}, ${schemas.depthMax} levels, and ${number(schemas.aliasesMax)} YAML aliases or merged keys`,
+    invalid,
+  ],
+  [
+    'Checking one value',
+    `${number(schemas.stepsMax)} steps, about 5 for each rule applied`,
+    invalid,
+  ],
   ['Name in a request ID', bytes(requestIds.clientNameBytesMax), invalid],
   [
     'Cached responses per request ID name',

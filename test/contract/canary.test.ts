@@ -1,12 +1,10 @@
-import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { inspect } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseInvitation } from '../../src/api/invitation-token.ts';
 import { ClientPool } from '../../src/cli/framework/client-pool.ts';
-import { formatAccess, parseAccess } from '../../src/client/contexts/access-file.ts';
+import { parseAccess } from '../../src/client/contexts/access-file.ts';
 import { readConnectionEnvironment } from '../../src/client/contexts/connection-environment.ts';
 import { parseContexts } from '../../src/client/contexts/parse-contexts.ts';
 import { resolveConnection } from '../../src/client/contexts/resolve-connection.ts';
@@ -17,12 +15,25 @@ import { type EmbeddedNode, startNode } from '../../src/node/embed.ts';
 import { readKeyFile } from '../../src/node/gossip/key-file.ts';
 import { parseAclModel } from '../../src/node/server/access/acl-model.ts';
 import { modelText } from '../../src/pki/default-acl.ts';
+import { compileSchema } from '../../src/shared/guards/schema.ts';
 import { formatHostPort } from '../../src/shared/net/host-port.ts';
-import { formatEnvelope } from '../../src/shared/text/envelope.ts';
 import { parseTemplate } from '../../src/supervisor/templates/parse-template.ts';
 import { findJsonDefect } from '../../src/terminal/value-lines.ts';
 import type { FileFormat } from '../../src/trees/formats/file-format.ts';
 import { readDesired } from '../../src/trees/formats/read-desired.ts';
+import {
+  access,
+  anyPiece,
+  canary,
+  gossipKey,
+  invitation,
+  pem,
+  pemBody,
+  show,
+  token,
+  url,
+  wordOf,
+} from '../support/canary.ts';
 import { runAgainst } from '../support/cli/command-node.ts';
 import type { CommandRun } from '../support/cli/command-run.ts';
 import { mutations } from '../support/mutations.ts';
@@ -30,15 +41,6 @@ import { seededRandom } from '../support/seeded-random.ts';
 import { HttpClient } from '../support/server/http-client.ts';
 
 // An error names the place and the problem, never the content. Each row below is a kind of input with a secret in it.
-
-const canary = 'Zq8vTr41xKp7Wm3cJh5yBn2L';
-const token = `mokv_0123456789ab_${canary}`;
-const gossipKey = btoa(`${canary}12345678`);
-const pem = `${generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' })}`;
-const pemBody = pem.split('\n')[1] ?? '';
-const access = formatAccess({ user: 'ann', endpoints: ['kv.example.com:8400'], token });
-const invitation = formatEnvelope('mokv-join-', Buffer.from(canary));
-const url = `https://root:${canary}@kv.example.com:8400`;
 
 const home = mkdtempSync(join(tmpdir(), 'mokv-canary-'));
 const clients = new ClientPool();
@@ -114,17 +116,18 @@ function tree(format: FileFormat): Reader {
   return (input) => readDesired({ name: 'stdin', chunks: [input] }, { format });
 }
 
-/** Arguments and environment variables cannot hold a NUL. */
-function wordOf(input: Buffer): string {
-  return `${input}`.replaceAll('\0', '') || '?';
-}
-
 function variable(name: string, others = {}): Reader {
   return (input) => command(['count'], { environment: { ...others, [name]: wordOf(input) } });
 }
 
 function stored(read: () => Promise<unknown>): Reader {
   return (value) => kv.set('stored/a', value).then(read);
+}
+
+function guarded(format: string): Reader {
+  const schema = '{"type":"object","additionalProperties":{"type":"string","maxLength":3}}';
+  const validate = compileSchema({ schema, format });
+  return (value) => validate(value) && Promise.reject(validate(value));
 }
 
 function rendered(template: string): Reader {
@@ -172,6 +175,10 @@ type Row = readonly [name: string, problem: string, sample: string, read: Reader
 /** Cheap enough for many mutations. */
 const parsers: readonly Row[] = [
   ['an edited value', 'Unexpected character', json, edited],
+  ['a guarded value', 'fails "maxLength"', json, guarded('')],
+  ['a guarded JSON value', 'not valid JSON', json, guarded('json')],
+  ['a guarded property name', '"/*"', `{"${canary}": {"${canary}": 1}}`, guarded('json')],
+  ['a guarded YAML value', 'not valid YAML', `a: !${canary}\nb: *${canary}\n`, guarded('yaml')],
   ['parse_json', 'not valid JSON', json, rendered('{{ key.a | parse_json | json }}')],
   [
     'a template',
@@ -375,23 +382,6 @@ function edited(value: Buffer): void {
 
 function contexts(text: Buffer) {
   return parseContexts(`${text}`, { path: 'contexts.yaml', home });
-}
-
-/** Every 6 characters of the canary, and every 12 of the longer secrets: as is, in hexadecimal and in Base64. */
-const pieces = [canary, pemBody, access.slice(14, -10)].flatMap((secret) => {
-  const aligned = [0, 1, 2].map((skipped) => btoa(secret.slice(skipped)).slice(0, -4));
-  return [secret, ...aligned, Buffer.from(secret).toString('hex')].flatMap((form) => {
-    const length = form.length > 40 ? 12 : 6;
-    return Array.from({ length: form.length - length + 1 }, (_, at) => form.slice(at, at + length));
-  });
-});
-const anyPiece = new RegExp(pieces.map((piece) => RegExp.escape(piece)).join('|'));
-
-/** Includes causes and hidden fields. Drops the NUL bytes of UTF-16, which would hide a piece. */
-function show(value: unknown): string {
-  const limits = { depth: null, maxStringLength: null, maxArrayLength: null };
-  const text = typeof value === 'string' ? value : inspect(value, { showHidden: true, ...limits });
-  return text.replace(/\0|\\x00|\\u0000/g, '');
 }
 
 describe.each([

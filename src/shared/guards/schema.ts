@@ -1,15 +1,185 @@
+import { Validator as Evaluator, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { MokvError } from '../errors.ts';
-import { quoted } from '../text/quoted.ts';
-import type { Guard } from './guard.ts';
+import { tryParseJson } from '../formats/json.ts';
+import { nearestName } from '../text/nearest-name.ts';
+import { jsonText, quoted } from '../text/quoted.ts';
+import { type Guard, schemaFormats } from './guard.ts';
+import { CheckedSchema, invalidSchema } from './schema-keywords.ts';
+import { decodeValue, describeJsonSyntax, readYaml, rejectDuplicateNames } from './schema-value.ts';
+import { schemaLimits, ValueProblem, Work } from './schema-work.ts';
 
 /** Returns the path and the rule that a value fails, without any of its content, or undefined. Never throws. */
 export type Validator = (value: Uint8Array) => string | undefined;
 
 /** @throws INVALID_ARGUMENT if the schema or the format is invalid */
-export function compileSchema({ schema }: Pick<Guard, 'schema' | 'format'>): Validator {
-  if (schema !== 'false')
-    throw new MokvError('INVALID_ARGUMENT', 'only the schema false is supported');
-  return () => 'no value is allowed';
+export function compileSchema({ schema, format }: Pick<Guard, 'schema' | 'format'>): Validator {
+  if (!['', ...schemaFormats].includes(format))
+    throw new MokvError('INVALID_ARGUMENT', `the format must be ${schemaFormats.join(' or ')}`);
+  const rules = new Rules(schema);
+  const check = (text: string): string | undefined => {
+    if (format === 'yaml') return rules.check(readYaml(text));
+    if (format === '' && rules.isString) return rules.check(text);
+    const json = tryParseJson(text);
+    if (json !== undefined) {
+      rejectDuplicateNames(text);
+      return rules.check(json);
+    }
+    if (format === 'json') return describeJsonSyntax(text);
+    const problem = rules.check(text);
+    const looksLikeJson = /^\s*[[{"]|^\uFEFF/.test(text);
+    return problem && looksLikeJson ? `${problem}; it is ${describeJsonSyntax(text)}` : problem;
+  };
+  return (value) => {
+    try {
+      return check(decodeValue(value));
+    } catch (error) {
+      // A cycle of references can overflow the stack before it has used up the steps.
+      return error instanceof ValueProblem
+        ? error.message
+        : 'the schema refers to itself endlessly';
+    }
+  };
+}
+
+/** Keywords whose errors only say that a subschema failed. */
+const wrappers = `$ref additionalItems additionalProperties allOf dependentSchemas if items
+  patternProperties prefixItems properties unevaluatedItems unevaluatedProperties`.split(/\s+/);
+
+class Rules {
+  readonly isString: boolean;
+  readonly #work = new Work();
+  readonly #evaluator: Evaluator;
+  /** The names, strings and numbers in the schema. */
+  readonly #literals = new Set<unknown>();
+
+  constructor(text: string) {
+    if (Buffer.byteLength(text) > schemaLimits.schemaBytesMax)
+      throw invalidSchema(`it exceeds the limit of ${schemaLimits.schemaBytesMax} bytes`);
+    const root = tryParseJson(text, (name, value) => {
+      this.#literals.add(name).add(typeof value === 'object' ? name : value);
+      return value;
+    }) as Schema;
+    const checked = new CheckedSchema(root);
+    this.#evaluator = createEvaluator(root, checked, this.#work);
+    const { type, $ref } = Object(root);
+    this.isString = `${type ?? ($ref && Object(this.#evaluator.resolve($ref)).type)}` === 'string';
+    for (const schema of checked.objects.keys()) meter(schema, this.#work);
+  }
+
+  check(parsed: unknown): string | undefined {
+    const work = this.#work;
+    work.steps = 0;
+    work.textLength = typeof parsed === 'string' ? parsed.length : 0;
+    const value = this.#metered(parsed, 0);
+    const { steps } = work;
+    if (this.#evaluator.is(value)) return undefined;
+    work.steps = steps;
+    const errors = this.#evaluator.validate(value).errors;
+    const causes = errors.filter(({ keyword }) => !wrappers.includes(keyword));
+    const [first = errors.at(-1)] = causes;
+    if (first === undefined) return 'the value is not allowed';
+    // The alternative that got furthest is probably the intended one.
+    const depthOf = ({ instanceLocation }: OutputUnit): number =>
+      instanceLocation.split('/').length;
+    const [deepest = first] = causes.toSorted((a, b) => depthOf(b) - depthOf(a));
+    const isChoice = first.keyword.endsWith('Of') && depthOf(deepest) > depthOf(first);
+    const problem = this.#describe(isChoice ? deepest : first, value);
+    return isChoice ? `${problem}, in an alternative of "${first.keyword}"` : problem;
+  }
+
+  /** Copies a value, which expands YAML aliases, so that reading it counts as work. */
+  #metered(value: unknown, depth: number): unknown {
+    if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) {
+      if (!Number.isFinite(value)) throw new ValueProblem('a number is not finite as a double');
+      // Rounding keeps the order of numbers, so it changes only a comparison that ends in a tie.
+      if (this.#literals.has(value) || this.#literals.has('multipleOf'))
+        throw new ValueProblem(
+          'a number beyond 2^53 cannot be checked exactly against this schema',
+        );
+    }
+    this.#work.spend(typeof value === 'object' ? 4 : 0.5);
+    if (typeof value !== 'object' || value === null) return value;
+    if (depth >= schemaLimits.depthMax)
+      throw new ValueProblem(`more than ${schemaLimits.depthMax} levels of nesting`);
+    const copy = (member: unknown): unknown => this.#metered(member, depth + 1);
+    const members = Array.isArray(value)
+      ? value.map(copy)
+      : Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
+    return new Proxy(members, this.#work.reads);
+  }
+
+  /** A property name that is not in the schema is content, and is shown as `*`. */
+  #describe(error: OutputUnit, value: unknown): string {
+    const { keyword, instanceLocation, absoluteKeywordLocation = '', params } = error;
+    this.#work.steps = 0;
+    let [path, parent, unknown] = ['', value, ''];
+    for (const part of instanceLocation.split('/').slice(1)) {
+      const name = decodeURIComponent(part).replaceAll('~1', '/').replaceAll('~0', '~');
+      unknown = Array.isArray(parent) || this.#literals.has(name) ? '' : name;
+      path += `/${unknown ? '*' : name}`;
+      parent = Object(parent)[name];
+    }
+    const place = path ? quoted(path) : 'the value';
+    const schema = Object(this.#evaluator.resolve(absoluteKeywordLocation.replace(/\/[^/]*$/, '')));
+    if (keyword === 'false') {
+      const names = Object.keys(schema.properties ?? {});
+      const nearest = unknown && names.length > 0 && nearestName(unknown.slice(0, 64), names);
+      return `${place} is not allowed${nearest ? ` (did you mean ${quoted(nearest)}?)` : ''}`;
+    }
+    const rule = jsonText(params?.missingProperty ?? schema[keyword] ?? '');
+    return `${place} fails "${keyword}": ${rule.replace(/(?<=^.{100}).+/u, '…')}`;
+  }
+}
+
+function createEvaluator(root: Schema, checked: CheckedSchema, work: Work): Evaluator {
+  const regExp = (source: string): { test(text: string): boolean } => ({
+    test: (text) => {
+      const pattern = checked.patterns.get(source);
+      work.spend(4 + (text.length * (8 + (pattern?.programSize() ?? 0))) / 16);
+      // `test` would keep a cache of up to 8 MB for each pattern.
+      return pattern?.matcher(text).find() === true;
+    },
+  });
+  const options = {
+    defaultDraft: checked.draft,
+    retrievalURI: 'mokv:/schema',
+    maxErrors: 200,
+    regExp,
+  };
+  let place = 'an "$id" or "$ref"';
+  try {
+    const evaluator = new Evaluator(root, options);
+    const broken = checked.objects
+      .entries()
+      .find(
+        ([from]) =>
+          from.$ref !== undefined && evaluator.resolve(`${from.$ref}`, from) === undefined,
+      );
+    if (broken === undefined) return evaluator;
+    place = quoted(`${broken[1]}/$ref`);
+  } catch {
+    // The library's error quotes the schema.
+  }
+  throw invalidSchema(
+    `${place} does not name exactly one part of this schema`,
+    'remote references are not fetched; copy the schema into "$defs"',
+  );
+}
+
+/** Charges for applying a subschema, which reads its `type`, and for the keywords whose cost varies. */
+function meter(schema: Record<string, unknown>, work: Work): void {
+  for (const [keyword, value] of Object.entries({ type: undefined, ...schema })) {
+    const readsText = /^(m..Length|format)$/.test(keyword);
+    const isCollection = typeof value === 'object' && value !== null;
+    if (!(readsText || isCollection || keyword === 'type')) continue;
+    const size = isCollection ? Object.values(value).flat().length : 0;
+    const steps = keyword === 'type' ? 2 : size / (keyword === 'enum' ? 16 : 2);
+    const get = (): unknown => {
+      work.spend(readsText ? work.textLength / 16 : steps);
+      return value;
+    };
+    Object.defineProperty(schema, keyword, { get, enumerable: value !== undefined });
+  }
 }
 
 /** `problem` is the result of a `Validator`. */
