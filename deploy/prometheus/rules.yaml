@@ -164,6 +164,15 @@ groups:
           summary: The {{ $labels.job }} store has reached its size limit and is rejecting new data.
           runbook: docs/running/alerts.md#mokvstorefull
 
+      - alert: MokvQuotaNearlyFull
+        expr: max by (job, namespace, prefix) (mokv_quota_used_bytes / mokv_quota_max_bytes) >= 0.9
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.prefix }} in {{ $labels.job }} is at {{ $value | humanizePercentage }} of its quota."
+          runbook: docs/running/alerts.md#mokvquotanearlyfull
+
       # Use the 5-minute minimum, which includes the least uncollected garbage.
       - alert: MokvHeapNearlyFull
         expr: |

@@ -5037,6 +5037,9 @@ export namespace mokv {
 
             /** StatusResponse versionHold */
             versionHold?: (mokv.v1.IVersionHold|null);
+
+            /** StatusResponse space */
+            space?: (mokv.v1.ISpaceUsage|null);
         }
 
         /** Represents a StatusResponse. */
@@ -5222,6 +5225,9 @@ export namespace mokv {
             /** StatusResponse versionHold. */
             versionHold?: (mokv.v1.IVersionHold|null);
 
+            /** StatusResponse space. */
+            space?: (mokv.v1.ISpaceUsage|null);
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -5246,6 +5252,126 @@ export namespace mokv {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StatusResponse;
+        }
+
+        /** Properties of a SpaceUsage. */
+        interface ISpaceUsage {
+
+            /** SpaceUsage fullestQuotas */
+            fullestQuotas?: (mokv.v1.IFolderUsage[]|null);
+
+            /** SpaceUsage moreQuotas */
+            moreQuotas?: (number|null);
+
+            /** SpaceUsage largestFolders */
+            largestFolders?: (mokv.v1.IFolderUsage[]|null);
+        }
+
+        /** Represents a SpaceUsage. */
+        class SpaceUsage {
+
+            /**
+             * Constructs a new SpaceUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.ISpaceUsage);
+
+            /** SpaceUsage fullestQuotas. */
+            fullestQuotas: mokv.v1.IFolderUsage[];
+
+            /** SpaceUsage moreQuotas. */
+            moreQuotas: number;
+
+            /** SpaceUsage largestFolders. */
+            largestFolders: mokv.v1.IFolderUsage[];
+
+            /**
+             * Creates a new SpaceUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SpaceUsage instance
+             */
+            static create(properties?: mokv.v1.ISpaceUsage): mokv.v1.SpaceUsage;
+
+            /**
+             * Encodes the specified SpaceUsage message. Does not implicitly {@link mokv.v1.SpaceUsage.verify|verify} messages.
+             * @param message SpaceUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.ISpaceUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SpaceUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns SpaceUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.SpaceUsage;
+        }
+
+        /** Properties of a FolderUsage. */
+        interface IFolderUsage {
+
+            /** FolderUsage prefix */
+            prefix?: (string|null);
+
+            /** FolderUsage usedBytes */
+            usedBytes?: (number|null);
+
+            /** FolderUsage quotaBytes */
+            quotaBytes?: (number|null);
+
+            /** FolderUsage retainedBytes */
+            retainedBytes?: (number|null);
+        }
+
+        /** Represents a FolderUsage. */
+        class FolderUsage {
+
+            /**
+             * Constructs a new FolderUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IFolderUsage);
+
+            /** FolderUsage prefix. */
+            prefix: string;
+
+            /** FolderUsage usedBytes. */
+            usedBytes: number;
+
+            /** FolderUsage quotaBytes. */
+            quotaBytes: number;
+
+            /** FolderUsage retainedBytes. */
+            retainedBytes: number;
+
+            /**
+             * Creates a new FolderUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FolderUsage instance
+             */
+            static create(properties?: mokv.v1.IFolderUsage): mokv.v1.FolderUsage;
+
+            /**
+             * Encodes the specified FolderUsage message. Does not implicitly {@link mokv.v1.FolderUsage.verify|verify} messages.
+             * @param message FolderUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.IFolderUsage, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FolderUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns FolderUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.FolderUsage;
         }
 
         /** Properties of a VersionHold. */

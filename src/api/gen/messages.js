@@ -13622,6 +13622,7 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.ISharedState|null} [sharedState] StatusResponse sharedState
              * @property {mokv.v1.ILookups|null} [lookups] StatusResponse lookups
              * @property {mokv.v1.IVersionHold|null} [versionHold] StatusResponse versionHold
+             * @property {mokv.v1.ISpaceUsage|null} [space] StatusResponse space
              */
 
             /**
@@ -14107,6 +14108,14 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.versionHold = null;
 
+            /**
+             * StatusResponse space.
+             * @member {mokv.v1.ISpaceUsage|null|undefined} space
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.space = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -14319,6 +14328,8 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.Lookups.encode(message.lookups, writer.uint32(/* id 63, wireType 2 =*/506).fork(), _depth + 1).ldelim();
                 if (message.versionHold != null && $Object.hasOwnProperty.call(message, "versionHold"))
                     $root.mokv.v1.VersionHold.encode(message.versionHold, writer.uint32(/* id 64, wireType 2 =*/514).fork(), _depth + 1).ldelim();
+                if (message.space != null && $Object.hasOwnProperty.call(message, "space"))
+                    $root.mokv.v1.SpaceUsage.encode(message.space, writer.uint32(/* id 65, wireType 2 =*/522).fork(), _depth + 1).ldelim();
                 return writer;
             };
 
@@ -14717,6 +14728,12 @@ export const mokv = $root.mokv = (() => {
                             message.versionHold = $root.mokv.v1.VersionHold.decode(reader, reader.size(), $undefined, _depth + 1, message.versionHold);
                             continue;
                         }
+                    case 65: {
+                            if (wireType !== 2)
+                                break;
+                            message.space = $root.mokv.v1.SpaceUsage.decode(reader, reader.size(), $undefined, _depth + 1, message.space);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                 }
@@ -14731,6 +14748,345 @@ export const mokv = $root.mokv = (() => {
             };
 
             return StatusResponse;
+        })();
+
+        v1.SpaceUsage = (function() {
+
+            /**
+             * Properties of a SpaceUsage.
+             * @memberof mokv.v1
+             * @interface ISpaceUsage
+             * @property {Array.<mokv.v1.IFolderUsage>|null} [fullestQuotas] SpaceUsage fullestQuotas
+             * @property {number|null} [moreQuotas] SpaceUsage moreQuotas
+             * @property {Array.<mokv.v1.IFolderUsage>|null} [largestFolders] SpaceUsage largestFolders
+             */
+
+            /**
+             * Constructs a new SpaceUsage.
+             * @memberof mokv.v1
+             * @classdesc Represents a SpaceUsage.
+             * @constructor
+             * @param {mokv.v1.ISpaceUsage=} [properties] Properties to set
+             */
+            const SpaceUsage = function (properties) {
+                this.fullestQuotas = [];
+                this.largestFolders = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SpaceUsage fullestQuotas.
+             * @member {Array.<mokv.v1.IFolderUsage>} fullestQuotas
+             * @memberof mokv.v1.SpaceUsage
+             * @instance
+             */
+            SpaceUsage.prototype.fullestQuotas = $util.emptyArray;
+
+            /**
+             * SpaceUsage moreQuotas.
+             * @member {number} moreQuotas
+             * @memberof mokv.v1.SpaceUsage
+             * @instance
+             */
+            SpaceUsage.prototype.moreQuotas = 0;
+
+            /**
+             * SpaceUsage largestFolders.
+             * @member {Array.<mokv.v1.IFolderUsage>} largestFolders
+             * @memberof mokv.v1.SpaceUsage
+             * @instance
+             */
+            SpaceUsage.prototype.largestFolders = $util.emptyArray;
+
+            /**
+             * Creates a new SpaceUsage instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.SpaceUsage
+             * @static
+             * @param {mokv.v1.ISpaceUsage=} [properties] Properties to set
+             * @returns {mokv.v1.SpaceUsage} SpaceUsage instance
+             */
+            SpaceUsage.create = function(properties) {
+                return new SpaceUsage(properties);
+            };
+
+            /**
+             * Encodes the specified SpaceUsage message. Does not implicitly {@link mokv.v1.SpaceUsage.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.SpaceUsage
+             * @static
+             * @param {mokv.v1.ISpaceUsage} message SpaceUsage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SpaceUsage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.fullestQuotas != null && message.fullestQuotas.length)
+                    for (let i = 0; i < message.fullestQuotas.length; ++i)
+                        $root.mokv.v1.FolderUsage.encode(message.fullestQuotas[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.moreQuotas != null && $Object.hasOwnProperty.call(message, "moreQuotas"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.moreQuotas);
+                if (message.largestFolders != null && message.largestFolders.length)
+                    for (let i = 0; i < message.largestFolders.length; ++i)
+                        $root.mokv.v1.FolderUsage.encode(message.largestFolders[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a SpaceUsage message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.SpaceUsage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.SpaceUsage} SpaceUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SpaceUsage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.SpaceUsage();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.fullestQuotas && message.fullestQuotas.length))
+                                message.fullestQuotas = [];
+                            message.fullestQuotas.push($root.mokv.v1.FolderUsage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.moreQuotas = reader.uint32();
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.largestFolders && message.largestFolders.length))
+                                message.largestFolders = [];
+                            message.largestFolders.push($root.mokv.v1.FolderUsage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SpaceUsage;
+        })();
+
+        v1.FolderUsage = (function() {
+
+            /**
+             * Properties of a FolderUsage.
+             * @memberof mokv.v1
+             * @interface IFolderUsage
+             * @property {string|null} [prefix] FolderUsage prefix
+             * @property {number|null} [usedBytes] FolderUsage usedBytes
+             * @property {number|null} [quotaBytes] FolderUsage quotaBytes
+             * @property {number|null} [retainedBytes] FolderUsage retainedBytes
+             */
+
+            /**
+             * Constructs a new FolderUsage.
+             * @memberof mokv.v1
+             * @classdesc Represents a FolderUsage.
+             * @constructor
+             * @param {mokv.v1.IFolderUsage=} [properties] Properties to set
+             */
+            const FolderUsage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FolderUsage prefix.
+             * @member {string} prefix
+             * @memberof mokv.v1.FolderUsage
+             * @instance
+             */
+            FolderUsage.prototype.prefix = "";
+
+            /**
+             * FolderUsage usedBytes.
+             * @member {number} usedBytes
+             * @memberof mokv.v1.FolderUsage
+             * @instance
+             */
+            FolderUsage.prototype.usedBytes = 0;
+
+            /**
+             * FolderUsage quotaBytes.
+             * @member {number} quotaBytes
+             * @memberof mokv.v1.FolderUsage
+             * @instance
+             */
+            FolderUsage.prototype.quotaBytes = 0;
+
+            /**
+             * FolderUsage retainedBytes.
+             * @member {number} retainedBytes
+             * @memberof mokv.v1.FolderUsage
+             * @instance
+             */
+            FolderUsage.prototype.retainedBytes = 0;
+
+            /**
+             * Creates a new FolderUsage instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.FolderUsage
+             * @static
+             * @param {mokv.v1.IFolderUsage=} [properties] Properties to set
+             * @returns {mokv.v1.FolderUsage} FolderUsage instance
+             */
+            FolderUsage.create = function(properties) {
+                return new FolderUsage(properties);
+            };
+
+            /**
+             * Encodes the specified FolderUsage message. Does not implicitly {@link mokv.v1.FolderUsage.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.FolderUsage
+             * @static
+             * @param {mokv.v1.IFolderUsage} message FolderUsage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FolderUsage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.prefix);
+                if (message.usedBytes != null && $Object.hasOwnProperty.call(message, "usedBytes"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.usedBytes);
+                if (message.quotaBytes != null && $Object.hasOwnProperty.call(message, "quotaBytes"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.quotaBytes);
+                if (message.retainedBytes != null && $Object.hasOwnProperty.call(message, "retainedBytes"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.retainedBytes);
+                return writer;
+            };
+
+            /**
+             * Decodes a FolderUsage message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.FolderUsage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.FolderUsage} FolderUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FolderUsage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.FolderUsage();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.prefix = reader.stringVerify();
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.usedBytes = reader.uint64();
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.quotaBytes = reader.uint64();
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.retainedBytes = reader.uint64();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FolderUsage;
         })();
 
         v1.VersionHold = (function() {

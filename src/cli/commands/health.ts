@@ -4,7 +4,7 @@ import type { output } from 'zod';
 import type { mokv } from '../../api/gen/messages.js';
 import { fetchClusterView } from '../../client/administration/fetch-cluster-view.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
-import { assess, causesOf, findingRecord } from '../../client/health/assess.ts';
+import { assess, findingRecord, headlinesOf } from '../../client/health/assess.ts';
 import { unreachableFromClient } from '../../client/health/cluster-view.ts';
 import { describeState, ownState } from '../../client/health/states.ts';
 import type { KvClient } from '../../client/kv-client.ts';
@@ -108,7 +108,7 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
       document: (nodes) => ({ healthy: unhealthy.length === 0, nodes, findings }),
     });
   }
-  if (assessment) for (const { what } of causesOf(assessment)) await printNote(run, what);
+  if (assessment) for (const { what } of headlinesOf(assessment)) await printNote(run, what);
   for (const id of assessment ? unreachableFromClient(assessment) : []) {
     // The health check waits longer than the assessment does.
     if (healths.some((health) => health.id === id && health.live)) continue;

@@ -11,6 +11,7 @@ import { gossipFindings } from './findings/gossip.ts';
 import { lookupFindings } from './findings/lookups.ts';
 import { memberFindings, quorumFindings } from './findings/replication.ts';
 import { rotationFindings } from './findings/rotation.ts';
+import { isAboutQuotas, quotaFindings } from './findings/space.ts';
 import { versionHoldFindings } from './findings/version-hold.ts';
 import { isVoter, memberRecords } from './members.ts';
 
@@ -31,11 +32,13 @@ const rules = [
   certificateFindings,
   rotationFindings,
   backupFindings,
+  quotaFindings,
 ];
 
 export interface Assessment extends HealthContext {
   /** Sorted by severity, worst first. */
   readonly findings: readonly Finding[];
+  /** The findings that make the cluster unhealthy. One team's full quota does not. */
   readonly problems: readonly Finding[];
 }
 
@@ -49,7 +52,8 @@ export function assess(observed: Observations): Assessment {
   const findings = all
     .filter(({ code, subjects }) => code === 'only-copy' || !isOnlyAbout(precious, subjects))
     .sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));
-  return { ...facts, findings, problems: findings.filter(isProblem) };
+  const problems = findings.filter((one) => isProblem(one) && !isAboutQuotas(one));
+  return { ...facts, findings, problems };
 }
 
 function isOnlyAbout(ids: readonly string[], subjects: readonly string[] = []): boolean {
@@ -57,7 +61,7 @@ function isOnlyAbout(ids: readonly string[], subjects: readonly string[] = []): 
 }
 
 /**
- * Whether a finding makes the cluster unhealthy. Notices and backup findings do not, although a backup finding still
+ * Whether a finding needs attention now. Notices and backup findings do not, although a backup finding still
  * fails `mokv check`.
  */
 export function isProblem({ severity, check }: Finding): boolean {
@@ -72,6 +76,11 @@ export function causeOf({ problems }: Assessment, id: string): Finding | undefin
 /** Returns each member's most severe problem, deduplicated. */
 export function causesOf(assessment: Assessment): Finding[] {
   return [...new Set(assessment.members.flatMap(({ id }) => causeOf(assessment, id) ?? []))];
+}
+
+/** Returns the findings that an overview of the cluster lists. */
+export function headlinesOf(assessment: Assessment): Finding[] {
+  return [...causesOf(assessment), ...assessment.findings.filter(isAboutQuotas)];
 }
 
 /** Converts a finding to the JSON form used by all commands. */

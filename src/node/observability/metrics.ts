@@ -21,7 +21,7 @@ export interface EndedCall {
 const electionCauses = ['failover', 'handover'] as const;
 export type ElectionCause = (typeof electionCauses)[number];
 
-/** A node's Prometheus metrics. Labels are low-cardinality and never contain keys, values or user names. */
+/** A node's Prometheus metrics. Labels never contain values, user names, or keys other than the prefix of a quota. */
 export interface Metrics {
   readonly registry: Registry;
   callEnded(call: EndedCall): void;

@@ -6,6 +6,7 @@ import { dismissBackupsRpc } from '../maintenance/backup/coverage-recorder.ts';
 import { invitationRpcs } from '../membership/invitations/invitation-rpcs.ts';
 import { readMemberFiles } from '../membership/invitations/member-files.ts';
 import { credentialMetrics } from '../observability/credential-metrics.ts';
+import { measureQuotas, quotaMetrics } from '../observability/folder-usage.ts';
 import { startMetricsServer } from '../observability/metrics-server.ts';
 import type { Statistics } from '../observability/operation-statistics.ts';
 import { readUsage, usageMetrics } from '../observability/resource-usage.ts';
@@ -20,6 +21,7 @@ import { Authentication } from '../server/access/authentication.ts';
 import { anonymousAuthentication } from '../server/access/insecure-access.ts';
 import { ClusterUsers } from '../server/access/users/cluster-users.ts';
 import { ClientActivity } from '../server/activity/client-activity.ts';
+import { internal } from '../server/actor.ts';
 import { accessRpcs } from '../server/administration/access-service.ts';
 import { AccessWriter } from '../server/administration/access-writer.ts';
 import { clientsRpc } from '../server/administration/clients-service.ts';
@@ -142,7 +144,7 @@ export async function startServices(
       ...snapshotRpcs({ ...options, writer, readListed: () => readUnenforcedCrl(config) }),
       ...accessControlRpcs(options, accessWriter, sharing),
     ],
-    probes: probeRpcs({ ...options, store }),
+    probes: probeRpcs({ ...options, ...access, store }),
     gateway: lazyGateway(log),
     interceptor: interceptors.forClients,
     log,
@@ -190,6 +192,11 @@ function observeNode(
   users: ClusterUsers | undefined,
 ): void {
   if (users !== undefined) metrics.register(credentialMetrics(node, users));
+  metrics.register(
+    quotaMetrics(() =>
+      node.hasStore ? measureQuotas(node.summary.subjects.trust, node.read(internal)) : [],
+    ),
+  );
   if (certificates !== undefined) metrics.register(tlsMetrics(certificates));
   const state = stateMetrics({
     node,

@@ -9,6 +9,27 @@ import type { WatchedCluster } from './watched-cluster.ts';
 /** Member failures and inconsistencies between members. */
 export const clusterFaults: readonly Fault[] = [
   {
+    name: 'a team that fills its quota and keeps sending rejected writes',
+    cluster: { size: 3 },
+    stages: [
+      {
+        act: async ({ client }) => {
+          await client.guards.set('pay/', { quotaBytes: 10_000 });
+          await client.guards.set('*/port', { schema: { type: 'integer' } });
+          await client.set('pay/much', Buffer.alloc(9500));
+        },
+        load: ({ client }) =>
+          Promise.allSettled([
+            client.set('pay/more', Buffer.alloc(1000)),
+            client.set('pay/port', 'banana'),
+          ]),
+        minutes: 17,
+        firing: ['MokvQuotaNearlyFull'],
+      },
+      { act: ({ client }) => client.guards.remove('pay/'), minutes: 1, firing: [] },
+    ],
+  },
+  {
     name: 'five nodes that fail one by one',
     cluster: { size: 5 },
     stages: [

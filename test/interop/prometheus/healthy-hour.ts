@@ -21,7 +21,10 @@ export const healthyCluster: ClusterPlan = {
  */
 export const healthyHour: readonly Stage[] = [
   {
-    act: (cluster) => cluster.until('n1', lastBackup, (seconds) => seconds > 0),
+    act: async (cluster) => {
+      await cluster.client.guards.set('team/', { quotaBytes: 1000 });
+      await cluster.until('n1', lastBackup, (seconds) => seconds > 0);
+    },
     load: mixedLoad,
     minutes: 25,
     firing: [],

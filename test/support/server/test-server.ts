@@ -209,10 +209,9 @@ export class TestServer {
       ...moreRpcs,
     ];
     this.probes = probeRpcs({
-      node,
+      ...operators,
       store,
-      readiness,
-      alarms: this.alarms,
+      authorization: this.users,
       metrics: { registry: new Registry() },
       failure: () => undefined,
     });

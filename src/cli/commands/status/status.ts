@@ -5,7 +5,12 @@ import {
   formatTimeLeft,
   rejectedTlsFiles,
 } from '../../../client/health/active-certificates.ts';
-import { type Assessment, assess, causesOf, findingRecord } from '../../../client/health/assess.ts';
+import {
+  type Assessment,
+  assess,
+  findingRecord,
+  headlinesOf,
+} from '../../../client/health/assess.ts';
 import { backupAge } from '../../../client/health/findings/backups.ts';
 import { describeHolders, versionHoldOf } from '../../../client/health/findings/version-hold.ts';
 import { roleOf } from '../../../client/health/members.ts';
@@ -71,7 +76,7 @@ export function formatStatus(status: mokv.v1.StatusResponse, assessment: Assessm
     cluster: status.clusterId || 'without an id yet',
     hold: holdTexts(assessment),
     server: status.servers.map((server) => serverText(server, assessment)),
-    problem: causesOf(assessment).map(({ what }) => `! ${what}`),
+    problem: headlinesOf(assessment).map(({ what }) => `! ${what}`),
   });
   return lines.map(escapeLine).join('\n');
 }

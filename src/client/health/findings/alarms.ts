@@ -1,4 +1,5 @@
 import { type Findings, type HealthContext, idsOf } from '../finding.ts';
+import { formatLargestFolders } from './space.ts';
 
 /** Converts node alarms to findings. Nodes that report the same alarm share a finding. */
 export function* alarmFindings({ nodes, members, status }: HealthContext): Findings {
@@ -16,11 +17,14 @@ export function* alarmFindings({ nodes, members, status }: HealthContext): Findi
     const { kind, subject, severity, message, remedy } = group[0] ?? {};
     const reporters = idsOf(group).toSorted();
     const since = new Date(Math.min(...group.map(({ sinceMs }) => sinceMs ?? 0)));
+    const folders = kind?.startsWith('store-')
+      ? formatLargestFolders(nodes.get(reporters[0] ?? ''))
+      : '';
     yield {
       code: kind ?? '',
       severity: severity === 'critical' ? severity : 'warning',
       subjects: subject && idsOf(members).includes(subject) ? [subject] : reporters,
-      what: `${reporters.join(', ')}: ${message}`,
+      what: `${reporters.join(', ')}: ${message}${folders}`,
       brief: message ?? '',
       evidence: `${kind} alarm, active since ${since.toISOString()}`,
       fix: remedy ?? '',

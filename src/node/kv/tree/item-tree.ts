@@ -94,6 +94,16 @@ function bytesBefore(node: TreeNode, key: ByteString): number {
   return before + bytesBefore(childAt(node, index), key);
 }
 
+/** Returns the key that holds a byte, counting keys and values in order. `offset` must be below `node.bytes`. */
+export function keyAtByte(node: TreeNode, offset: number): ByteString {
+  const sizes = isLeaf(node)
+    ? node.slots.map((slot) => summaryOfShape(node.page.shapeAt(slot)).bytes)
+    : node.children.map(({ bytes }) => bytes);
+  let [index, left] = [0, offset];
+  for (; left >= (sizes[index] as number); index += 1) left -= sizes[index] as number;
+  return isLeaf(node) ? keyOf(itemAt(node, index)) : keyAtByte(childAt(node, index), left);
+}
+
 /** A traversal of [start, end). An omitted bound leaves that side open. */
 export interface Walk {
   readonly start?: ByteString | undefined;

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { call, TestServer } from '../../../../test/support/server/test-server.ts';
-import { clusterService } from '../../../api/services.ts';
+import { clusterService, keysService } from '../../../api/services.ts';
 
 describe('membership changes', () => {
   let server: TestServer;
@@ -33,5 +33,46 @@ describe('membership changes', () => {
       'transfer to the best',
       'step down',
     ]);
+  });
+});
+
+describe('space usage in the status', () => {
+  let server: TestServer;
+  const spaceFor = async (user: string) =>
+    (await call(await server.connectAs(user), clusterService.status, {})).response?.space;
+
+  beforeAll(async () => {
+    const policy = 'p, root, cluster, admin\np, ops, cluster, observe\np, ops, t6/*, consume\n';
+    server = await TestServer.start({ policy });
+    const root = await server.connectAs('root');
+    for (let team = 0; team < 8; team += 1) {
+      await call(root, keysService.setGuard, { name: `t${team}/`, quotaBytes: 100 });
+      // From 89 to 96 bytes with the key.
+      server.node.put(`t${team}/k`, 'v'.repeat(85 + team));
+    }
+  });
+
+  afterAll(() => server.stop());
+
+  it('lists the fullest quotas from 90%, with the prefixes that the user may see', async () => {
+    expect(await spaceFor('root')).toMatchObject({
+      fullestQuotas: [7, 6, 5, 4, 3].map((at) => ({ prefix: `t${at}/`, usedBytes: 89 + at })),
+      moreQuotas: 2,
+      largestFolders: [],
+    });
+    const quotas = (await spaceFor('ops'))?.fullestQuotas;
+    expect(quotas?.map(({ prefix }) => prefix)).toEqual(['', 't6/', '', '', '']);
+  });
+
+  it('lists the largest folders during a store alarm, and hides them in the same way', async () => {
+    server.node.put('t7/big', 'v'.repeat(10_000));
+    server.alarms.raise({ kind: 'store-nearly-full', message: '', remedy: '' });
+    expect((await spaceFor('root'))?.largestFolders?.[0]).toMatchObject({ prefix: 't7/' });
+    expect(JSON.stringify(await spaceFor('ops'))).not.toContain('t7/');
+  });
+
+  it('is left out while the node has no store', async () => {
+    server.node.hasStore = false;
+    expect(await spaceFor('root')).toBeNull();
   });
 });

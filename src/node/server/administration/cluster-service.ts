@@ -6,6 +6,7 @@ import { scaleTimeout } from '../../../shared/cluster/election-timeout.ts';
 import type { StopVerdict } from '../../../shared/cluster/member-state.ts';
 import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { ignoreMokvError } from '../../../shared/errors.ts';
+import { quotaWarningShare } from '../../../shared/guards/guard.ts';
 import { resolver } from '../../../shared/net/resolver.ts';
 import { sum } from '../../../shared/sum.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
@@ -13,6 +14,11 @@ import { commit, version } from '../../../shared/version.ts';
 import { toCoverageMessage } from '../../kv/restored-coverage.ts';
 import type { BackupCoverage } from '../../kv/trust.ts';
 import type { Alarms } from '../../observability/alarms.ts';
+import {
+  type FolderUsage,
+  findLargestFolders,
+  measureQuotas,
+} from '../../observability/folder-usage.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { Statistics, StatisticsBucket } from '../../observability/operation-statistics.ts';
 import type { Readiness } from '../../observability/readiness.ts';
@@ -21,16 +27,17 @@ import type { NodeFreshness, PeerStatus } from '../../raft/status.ts';
 import { memberState } from '../../raft/voter-health.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { Caller } from '../access/caller.ts';
-import type { Actor } from '../actor.ts';
+import { type Actor, internal } from '../actor.ts';
 import { callLeader, isLeader, type LeaderCalls } from '../grpc/leader-calls.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import type { ServedCall } from '../grpc/served-call.ts';
 import type { LocalNode } from '../local-node.ts';
-import { hideRules } from './hide-key-names.ts';
+import { hideRules, maySeePrefix } from './hide-key-names.ts';
 
 const limits = {
   /** Timeout for fetching the leader's status, in case the leader is unresponsive. */
   leaderStatusMs: 1000,
+  quotasMax: 5,
 } as const;
 
 export interface ClusterServiceOptions {
@@ -179,6 +186,27 @@ function accessRulesFor({ authorization, node }: ClusterServiceOptions, user: st
   return { ...rules, refusal: isHidden ? hideRules(refusal) : refusal };
 }
 
+/** Alarms are logged and shown to every observer, so the folders that fill the store are named here instead. */
+function spaceUsageFor(
+  { authorization, node, alarms }: ClusterServiceOptions,
+  user: string,
+): mokv.v1.ISpaceUsage {
+  const [store, { subjects }] = [node.read(internal), node.summary];
+  const hide = (folder: FolderUsage): FolderUsage =>
+    maySeePrefix(folder.prefix, authorization.policy.with(subjects.byName), user)
+      ? folder
+      : { ...folder, prefix: '' };
+  const quotas = measureQuotas(subjects.trust, store)
+    .filter(({ usedBytes, quotaBytes }) => usedBytes >= quotaWarningShare * quotaBytes)
+    .sort((a, b) => b.usedBytes / b.quotaBytes - a.usedBytes / a.quotaBytes);
+  const isFilling = alarms.raised.some(({ kind }) => kind.startsWith('store-'));
+  return {
+    fullestQuotas: quotas.slice(0, limits.quotasMax).map(hide),
+    moreQuotas: Math.max(quotas.length - limits.quotasMax, 0),
+    largestFolders: isFilling ? findLargestFolders(store.view()).map(hide) : [],
+  };
+}
+
 function statusResponse(
   options: ClusterServiceOptions,
   uptimeMs: number,
@@ -253,6 +281,7 @@ function statusResponse(
     backup: options.backups?.status() ?? null,
     backupCoverage: toCoverageMessage(options.coverage.current),
     auditedPrefixes: audited ? { reads: [...audited.reads], writes: [...audited.writes] } : null,
+    space: node.hasStore ? spaceUsageFor(options, user) : null,
     alarms: options.alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),
   };
 }

@@ -13,8 +13,25 @@ import type { Policy } from '../access/policy.ts';
 const hidden = '(hidden)';
 
 /** The fields of an admin action that hold a key or prefix. */
-const keyFields = ['prefix', 'start', 'end'];
+const keyFields = ['prefix', 'start', 'end', 'guard'];
 const prefixSettings = ['audit-reads', 'audit-writes'];
+
+export function maySeePrefix(prefix: string, policy: Policy, user: string): boolean {
+  return (
+    policy.allowsCluster(user, 'admin') ||
+    policy.allowsAnyInRange(user, 'consume', rangeOfPrefix(byteStringOfText(prefix)))
+  );
+}
+
+/** Hides the `prefix` labels in Prometheus text. They are numbered, because each series needs labels of its own. */
+export function hideKeysInMetrics(text: string, policy: Policy, user: string): string {
+  const numbers = new Map<string, number>();
+  return text.replace(/(?<=\{prefix=")(?:[^"\\]|\\.)*/g, (label) => {
+    const prefix = label.replace(/\\(.)/g, (_, escaped) => (escaped === 'n' ? '\n' : escaped));
+    if (maySeePrefix(prefix, policy, user)) return label;
+    return `${hidden} ${numbers.getOrInsert(label, numbers.size + 1)}`;
+  });
+}
 
 /** Hides each key or prefix in an event, unless the user can read a key that starts with it. */
 export function hideKeysInEvent(wire: WireEvent, policy: Policy, user: string): WireEvent {
@@ -24,7 +41,7 @@ export function hideKeysInEvent(wire: WireEvent, policy: Policy, user: string): 
   const secret = keyFields.filter((field) => {
     // The range of a single key ends at the key plus a NUL byte.
     const name = event.object[field]?.replace(/\0$/, '');
-    return name && !policy.allowsAnyInRange(user, 'consume', rangeOfPrefix(byteStringOfText(name)));
+    return name && !maySeePrefix(name, policy, user);
   });
   if (secret.length === 0) return wire;
   const replaced = Object.fromEntries(secret.map((field) => [field, hidden]));

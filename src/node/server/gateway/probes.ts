@@ -3,6 +3,8 @@ import { messageOf } from '../../../shared/errors.ts';
 import { type Metrics, processMetrics } from '../../observability/metrics.ts';
 import { lagText } from '../../observability/progress-alarms.ts';
 import type { Readiness } from '../../observability/readiness.ts';
+import type { Authorization } from '../access/authorization.ts';
+import { hideKeysInMetrics } from '../administration/hide-key-names.ts';
 import { findServerByMemberId } from '../etcd/cluster-service.ts';
 import { corruptMembers, type MaintenanceContext } from '../etcd/maintenance-service.ts';
 import { memberIdOf } from '../etcd/member.ts';
@@ -19,6 +21,7 @@ import {
 export interface ProbeOptions extends Pick<MaintenanceContext, 'node' | 'store' | 'alarms'> {
   readonly readiness: Pick<Readiness, 'state'>;
   readonly metrics: Pick<Metrics, 'registry'>;
+  readonly authorization: Pick<Authorization, 'policy'>;
   /** A one-line reason if the node has failed; undefined if it is healthy. */
   failure(): string | undefined;
 }
@@ -44,13 +47,15 @@ const readyChecks: Checks = {
 };
 
 const probes: Readonly<
-  Record<string, (options: ProbeOptions, url: URL) => Promise<Reply> | Reply>
+  Record<string, (options: ProbeOptions, url: URL, user?: string) => Promise<Reply> | Reply>
 > = {
   version,
   health,
   // `etcdctl check datascale` reads the process's memory usage from this endpoint.
-  metrics: async ({ metrics }) =>
-    textReply(200, await Registry.merge([processMetrics(), metrics.registry]).metrics()),
+  metrics: async ({ metrics, authorization }, _, user = '') => {
+    const text = await Registry.merge([processMetrics(), metrics.registry]).metrics();
+    return textReply(200, hideKeysInMetrics(text, authorization.policy, user));
+  },
   livez: (options, url) => runChecks(liveChecks, options, url),
   readyz: (options, url) => runChecks(readyChecks, options, url),
 };
@@ -66,10 +71,13 @@ export function probeRpcs(options: ProbeOptions): Rpc[] {
       requestDeserialize: (target: Buffer) => new URL(`http://node/${target.subarray(1)}`),
       responseSerialize: (reply: Reply) => Buffer.from(JSON.stringify(reply)),
     };
-    const handle = (url: URL): Promise<Reply> | Reply => probe(options, url);
     return name === 'metrics'
-      ? unary({ method, requires: { type: 'cluster', actions: ['observe', 'admin'] }, handle })
-      : publicUnary({ method, requires: { type: 'public' }, handle });
+      ? unary({
+          method,
+          requires: { type: 'cluster', actions: ['observe', 'admin'] },
+          handle: (url, { caller }) => probe(options, url, caller.user),
+        })
+      : publicUnary({ method, requires: { type: 'public' }, handle: (url) => probe(options, url) });
   });
 }
 
