@@ -234,6 +234,8 @@ export const matrix = [
   ['set retention', [keysService.setRetention, { versions: 1 }], ofAdmin(ok)],
   ['purge', [keysService.purge, { range: { prefix: 'b' } }], ofAdmin(ok)],
   ['retention', [keysService.retention, {}], ofAnyGrant],
+  ['set guard', [keysService.setGuard, { name: 'b/', secret: true }], ofAdmin(ok)],
+  ['guards', [keysService.guards, {}], ofAnyGrant],
   ['new changeset', [keysService.newChangeset, {}], ofAnyGrant],
   ['versions', [keysService.versions, {}], ofReader(ok)],
   ['revision at', [keysService.revisionAt, {}], ofReader(ok)],
