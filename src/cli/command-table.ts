@@ -78,6 +78,13 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./commands/count.ts'),
   },
   {
+    name: 'du',
+    summary: 'Show the keys and bytes of each folder',
+    group: 'Keys',
+    readOnly: true,
+    load: () => import('./commands/du.ts'),
+  },
+  {
     name: 'incr',
     summary: 'Increment a counter',
     group: 'Keys',

@@ -133,6 +133,8 @@ const rangeChecks: ChecksOf<RangeOptions> = {
   ignoreCase: isBoolean,
   onRestricted: isFunction,
   softDelimiter: isText,
+  sizes: isBoolean,
+  retainedSizes: isBoolean,
   valueContains: isText,
   valueBytesMax: isWholeNumber,
   authors: isBoolean,

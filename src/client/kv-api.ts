@@ -206,6 +206,10 @@ export interface RangeOptions extends MatchOptions {
   readonly delimiter?: string | undefined;
   /** A secondary delimiter. Like `delimiter`, but keys are only collapsed if at least two would be in the group. */
   readonly softDelimiter?: string | undefined;
+  /** Includes `bytes` in each group, except from a 0.6.0 node. */
+  readonly sizes?: boolean | undefined;
+  /** Like `sizes`, and also includes `retainedBytes`. A folder with only retained versions is a group of 0 keys. */
+  readonly retainedSizes?: boolean | undefined;
   /** Truncates values to this many bytes. */
   readonly valueBytesMax?: number | undefined;
   /** Includes `author` in each item. */
@@ -216,7 +220,15 @@ export interface RangeOptions extends MatchOptions {
 
 export type RangeEntry =
   | ({ readonly type: 'item' } & Item)
-  | { readonly type: 'group'; readonly prefix: string; readonly keys: number };
+  | {
+      readonly type: 'group';
+      readonly prefix: string;
+      readonly keys: number;
+      /** With `sizes`: the size of the keys and their values. */
+      readonly bytes?: number;
+      /** With `retainedSizes`: the size of the versions that are retained now, also of deleted keys. */
+      readonly retainedBytes?: number;
+    };
 
 /** One page of a range. */
 export interface RangeResult {

@@ -1113,6 +1113,9 @@ export namespace mokv {
 
             /** RangeRequest sizes */
             sizes?: (boolean|null);
+
+            /** RangeRequest retainedSizes */
+            retainedSizes?: (boolean|null);
         }
 
         /** Represents a RangeRequest. */
@@ -1178,6 +1181,9 @@ export namespace mokv {
             /** RangeRequest sizes. */
             sizes: boolean;
 
+            /** RangeRequest retainedSizes. */
+            retainedSizes: boolean;
+
             /**
              * Creates a new RangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -1236,6 +1242,12 @@ export namespace mokv {
 
             /** RangeResponse restricted */
             restricted?: (boolean|null);
+
+            /** RangeResponse bytes */
+            bytes?: (number|null);
+
+            /** RangeResponse retainedBytes */
+            retainedBytes?: (number|null);
         }
 
         /** Represents a RangeResponse. */
@@ -1277,6 +1289,12 @@ export namespace mokv {
             /** RangeResponse restricted. */
             restricted?: (boolean|null);
 
+            /** RangeResponse bytes. */
+            bytes?: (number|null);
+
+            /** RangeResponse retainedBytes. */
+            retainedBytes?: (number|null);
+
             /**
              * Creates a new RangeResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -1314,6 +1332,9 @@ export namespace mokv {
 
             /** KeyGroup bytes */
             bytes?: (number|null);
+
+            /** KeyGroup retainedBytes */
+            retainedBytes?: (number|null);
         }
 
         /** Represents a KeyGroup. */
@@ -1333,6 +1354,9 @@ export namespace mokv {
 
             /** KeyGroup bytes. */
             bytes?: (number|null);
+
+            /** KeyGroup retainedBytes. */
+            retainedBytes?: (number|null);
 
             /**
              * Creates a new KeyGroup instance using the specified properties.

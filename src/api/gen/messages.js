@@ -2959,6 +2959,7 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [kept] RangeRequest kept
              * @property {number|null} [predecessorOf] RangeRequest predecessorOf
              * @property {boolean|null} [sizes] RangeRequest sizes
+             * @property {boolean|null} [retainedSizes] RangeRequest retainedSizes
              */
 
             /**
@@ -3119,6 +3120,14 @@ export const mokv = $root.mokv = (() => {
              */
             RangeRequest.prototype.sizes = false;
 
+            /**
+             * RangeRequest retainedSizes.
+             * @member {boolean} retainedSizes
+             * @memberof mokv.v1.RangeRequest
+             * @instance
+             */
+            RangeRequest.prototype.retainedSizes = false;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -3192,6 +3201,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 17, wireType 0 =*/136).uint64(message.predecessorOf);
                 if (message.sizes != null && $Object.hasOwnProperty.call(message, "sizes"))
                     writer.uint32(/* id 18, wireType 0 =*/144).bool(message.sizes);
+                if (message.retainedSizes != null && $Object.hasOwnProperty.call(message, "retainedSizes"))
+                    writer.uint32(/* id 19, wireType 0 =*/152).bool(message.retainedSizes);
                 return writer;
             };
 
@@ -3340,6 +3351,12 @@ export const mokv = $root.mokv = (() => {
                             message.sizes = reader.bool();
                             continue;
                         }
+                    case 19: {
+                            if (wireType !== 0)
+                                break;
+                            message.retainedSizes = reader.bool();
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                 }
@@ -3372,6 +3389,8 @@ export const mokv = $root.mokv = (() => {
              * @property {boolean|null} [matched] RangeResponse matched
              * @property {boolean|null} [valueMatched] RangeResponse valueMatched
              * @property {boolean|null} [restricted] RangeResponse restricted
+             * @property {number|null} [bytes] RangeResponse bytes
+             * @property {number|null} [retainedBytes] RangeResponse retainedBytes
              */
 
             /**
@@ -3470,6 +3489,22 @@ export const mokv = $root.mokv = (() => {
              */
             RangeResponse.prototype.restricted = null;
 
+            /**
+             * RangeResponse bytes.
+             * @member {number|null|undefined} bytes
+             * @memberof mokv.v1.RangeResponse
+             * @instance
+             */
+            RangeResponse.prototype.bytes = null;
+
+            /**
+             * RangeResponse retainedBytes.
+             * @member {number|null|undefined} retainedBytes
+             * @memberof mokv.v1.RangeResponse
+             * @instance
+             */
+            RangeResponse.prototype.retainedBytes = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -3482,6 +3517,18 @@ export const mokv = $root.mokv = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(RangeResponse.prototype, "_restricted", {
                 get: $util.oneOfGetter($oneOfFields = ["restricted"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RangeResponse.prototype, "_bytes", {
+                get: $util.oneOfGetter($oneOfFields = ["bytes"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(RangeResponse.prototype, "_retainedBytes", {
+                get: $util.oneOfGetter($oneOfFields = ["retainedBytes"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3535,6 +3582,10 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.valueMatched);
                 if (message.restricted != null && $Object.hasOwnProperty.call(message, "restricted"))
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.restricted);
+                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.bytes);
+                if (message.retainedBytes != null && $Object.hasOwnProperty.call(message, "retainedBytes"))
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.retainedBytes);
                 return writer;
             };
 
@@ -3639,6 +3690,18 @@ export const mokv = $root.mokv = (() => {
                             message.restricted = reader.bool();
                             continue;
                         }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.bytes = reader.uint64();
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            message.retainedBytes = reader.uint64();
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                 }
@@ -3664,6 +3727,7 @@ export const mokv = $root.mokv = (() => {
              * @property {string|null} [prefix] KeyGroup prefix
              * @property {number|null} [keys] KeyGroup keys
              * @property {number|null} [bytes] KeyGroup bytes
+             * @property {number|null} [retainedBytes] KeyGroup retainedBytes
              */
 
             /**
@@ -3704,12 +3768,26 @@ export const mokv = $root.mokv = (() => {
              */
             KeyGroup.prototype.bytes = null;
 
+            /**
+             * KeyGroup retainedBytes.
+             * @member {number|null|undefined} retainedBytes
+             * @memberof mokv.v1.KeyGroup
+             * @instance
+             */
+            KeyGroup.prototype.retainedBytes = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(KeyGroup.prototype, "_bytes", {
                 get: $util.oneOfGetter($oneOfFields = ["bytes"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(KeyGroup.prototype, "_retainedBytes", {
+                get: $util.oneOfGetter($oneOfFields = ["retainedBytes"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3747,6 +3825,8 @@ export const mokv = $root.mokv = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.keys);
                 if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.bytes);
+                if (message.retainedBytes != null && $Object.hasOwnProperty.call(message, "retainedBytes"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.retainedBytes);
                 return writer;
             };
 
@@ -3803,6 +3883,12 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 0)
                                 break;
                             message.bytes = reader.uint64();
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.retainedBytes = reader.uint64();
                             continue;
                         }
                     }

@@ -8,7 +8,13 @@ import {
   isText,
   isWholeNumber,
 } from '../../shared/formats/check-fields.ts';
-import { type Guard, isBuiltIn, readGuard, type SchemaFormat } from '../../shared/guards/guard.ts';
+import {
+  type Guard,
+  isBuiltIn,
+  prefixOfGuard,
+  readGuard,
+  type SchemaFormat,
+} from '../../shared/guards/guard.ts';
 import { Secrets } from '../../shared/guards/secrets.ts';
 import { checkRequired } from '../check-arguments.ts';
 import { clientCall } from '../client-call.ts';
@@ -120,6 +126,18 @@ export class GuardClient {
       return guards.map(toListedGuard);
     });
   }
+}
+
+/** @internal */
+export type Quota = Pick<ListedGuard, 'quotaBytes' | 'usedBytes'>;
+
+/**
+ * Returns the quotas by the prefix that they limit.
+ * @internal
+ */
+export function quotasOf(guards: readonly ListedGuard[]): ReadonlyMap<string, Quota> {
+  const limited = guards.filter(({ quotaBytes }) => quotaBytes > 0);
+  return new Map(limited.map((guard) => [prefixOfGuard(guard.name), guard]));
 }
 
 function toListedGuard({ guard, usedBytes, retainedBytes }: mokv.v1.IListedGuard): ListedGuard {

@@ -64,7 +64,7 @@ import {
   touchRequest,
   txnRequest,
 } from './kv-messages.ts';
-import { countRange, readAll, readRange } from './read-range.ts';
+import { countRange, readAll, readRange, readUsage, type UsageReport } from './read-range.ts';
 import { stoppable } from './stoppable.ts';
 
 /** The part of the client that reads and writes keys. */
@@ -163,6 +163,16 @@ export class KeyClient {
   ): Promise<{ readonly count: number; readonly revision: number }> {
     return clientCall({ method: 'count', key: range?.prefix }, options, async (call) =>
       countRange(this.#calls, validateRange(range), call),
+    );
+  }
+
+  /**
+   * Measures the folders directly under a prefix, and returns the `limit` largest.
+   * @internal
+   */
+  usage(prefix: string, options: RangeOptions = {}): Promise<UsageReport> {
+    return clientCall({ method: 'range', key: prefix }, options, (call) =>
+      readUsage(this.#calls, prefix, call),
     );
   }
 

@@ -134,7 +134,12 @@ export function rangeRequest(
     ...(authors && { authors }),
     ...(kept && { kept }),
     ...(predecessorOf && { predecessorOf }),
+    ...sizeFields(options),
   };
+}
+
+function sizeFields({ sizes, retainedSizes }: RangeOptions): mokv.v1.IRangeRequest {
+  return retainedSizes ? { sizes: true, retainedSizes } : { ...(sizes && { sizes }) };
 }
 
 export function txnRequest({
@@ -323,8 +328,12 @@ export function toRangeEntries(
 ): RangeEntry[] {
   const entries: RangeEntry[] = (items ?? []).map((item) => ({ type: 'item', ...toItem(item) }));
   if (!groups?.length) return entries;
-  for (const { prefix, keys } of groups) {
-    entries.push({ type: 'group', prefix: prefix ?? '', keys: keys ?? 0 });
+  for (const { prefix, keys, bytes, retainedBytes } of groups) {
+    const sizes = {
+      ...(bytes != null && { bytes }),
+      ...(retainedBytes != null && { retainedBytes }),
+    };
+    entries.push({ type: 'group', prefix: prefix ?? '', keys: keys ?? 0, ...sizes });
   }
   const order = entries.map((entry) => ({
     entry,

@@ -34,7 +34,13 @@ const limits = {
 export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId' | keyof NoteOptions>;
 export type ViewOptions = Omit<
   RangeOptions,
-  'keysOnly' | 'delimiter' | 'softDelimiter' | 'valueBytesMax' | 'authors'
+  | 'keysOnly'
+  | 'delimiter'
+  | 'softDelimiter'
+  | 'sizes'
+  | 'retainedSizes'
+  | 'valueBytesMax'
+  | 'authors'
 > & {
   /** The start of the range (inclusive), without the view's prefix. */
   readonly start?: string | undefined;

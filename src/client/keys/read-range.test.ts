@@ -1,10 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
+import { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
 import type { RangeEntry } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
+import type { RoutedCalls } from '../routing/routed-calls.ts';
 import { isMissingMethod } from '../unsupported-server.ts';
-import { readAll } from './read-range.ts';
+import { readAll, readUsage } from './read-range.ts';
 
 const context = clusterForEachTest(3);
 
@@ -26,6 +28,28 @@ describe('range', () => {
   it('counts', async () => {
     const client = await filled(['a', 'b', 'x']);
     expect(await client.count({ end: 'c' })).toEqual({ count: 2, revision: 3 });
+  });
+});
+
+describe('usage', () => {
+  function usageFrom(responses: readonly mokv.v1.IRangeResponse[]): ReturnType<typeof readUsage> {
+    const stream = () => responses.map((one) => new mokv.v1.RangeResponse({ restricted: false, ...one }));
+    const run = (...all: unknown[]) => (all[3] as (connection: unknown) => unknown)({ stream });
+    return readUsage({ run } as unknown as RoutedCalls, '', { limit: 1 });
+  }
+
+  it('keeps the largest folder of all messages', async () => {
+    const groupsOf = (...sizes: number[]) => sizes.map((bytes) => ({ prefix: `${bytes}/`, keys: 1, bytes }));
+    const last = { groups: groupsOf(4), last: true, count: 5, bytes: 20, retainedBytes: 0 };
+    expect(await usageFrom([{ groups: groupsOf(1, 9, 2) }, last])).toMatchObject({
+      folders: [{ prefix: '9/' }],
+      others: { folders: 3, keys: 3, bytes: 7 },
+      direct: { keys: 1, bytes: 4 },
+    });
+  });
+
+  it('fails if the node ignores the request for sizes', async () => {
+    await expect(usageFrom([{ count: 5, last: true }])).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
   });
 });
 

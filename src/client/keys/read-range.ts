@@ -3,6 +3,7 @@ import { keysService } from '../../api/services.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, wrapError } from '../../shared/failures.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
+import { sum } from '../../shared/sum.ts';
 import { toWireNumber } from '../check-arguments.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
@@ -52,6 +53,80 @@ export async function countRange(
   const last = lastOf(await readMessages(calls, request, options));
   restrictionReporter(options)(last);
   return { count: last.count, revision: last.revision };
+}
+
+export interface Usage {
+  readonly keys: number;
+  readonly bytes: number;
+  readonly retainedBytes: number;
+}
+
+interface FolderUsage extends Usage {
+  readonly prefix: string;
+}
+
+export interface UsageReport {
+  /** The largest folders directly under the prefix, largest first. */
+  readonly folders: readonly FolderUsage[];
+  /** The folders beyond the limit. */
+  readonly others: Usage & { readonly folders: number };
+  /** The keys directly under the prefix. */
+  readonly direct: Usage;
+  readonly total: Usage;
+  readonly revision: number;
+}
+
+/** Holds at most twice `limit` folders and one response in memory. If the server fails, starts over on another. */
+export function readUsage(
+  calls: RoutedCalls,
+  prefix: string,
+  { limit, ...options }: RangeOptions,
+): Promise<UsageReport> {
+  const grouping = { delimiter: '/', retainedSizes: true, countOnly: true } as const;
+  const request = rangeRequest({ prefix }, { ...options, ...grouping });
+  const report = restrictionReporter(options);
+  return calls.run(keysService.range, readKind(options), options, (connection, call) =>
+    sumUsage(connection.stream(keysService.range, request, call), limit || Infinity, report),
+  );
+}
+
+async function sumUsage(
+  messages: AsyncIterable<mokv.v1.RangeResponse>,
+  limit: number,
+  report: RestrictionReporter,
+): Promise<UsageReport> {
+  const folders: FolderUsage[] = [];
+  let count = 0;
+  let grouped = usageOf({});
+  for await (const message of messages) {
+    report(message);
+    const added = message.groups.map((one) => ({ prefix: one.prefix ?? '', ...usageOf(one) }));
+    count += added.length;
+    grouped = addUsage(grouped, added, 1);
+    folders.push(...added);
+    if (message.last || folders.length > 2 * limit) folders.sort(largestFirst).splice(limit);
+    if (!message.last) continue;
+    if (message.retainedBytes == null) throw unsupportedServerError();
+    const total = usageOf({ ...message, keys: message.count });
+    const others = { ...addUsage(grouped, folders, -1), folders: count - folders.length };
+    const direct = addUsage(total, [grouped], -1);
+    return { folders, others, direct, total, revision: message.revision };
+  }
+  throw truncatedListError();
+}
+
+function usageOf({ keys, bytes, retainedBytes }: mokv.v1.IKeyGroup): Usage {
+  return { keys: keys ?? 0, bytes: bytes ?? 0, retainedBytes: retainedBytes ?? 0 };
+}
+
+function addUsage(base: Usage, parts: readonly Usage[], sign: 1 | -1): Usage {
+  const add = (field: keyof Usage): number => base[field] + sign * sum(parts, (one) => one[field]);
+  return { keys: add('keys'), bytes: add('bytes'), retainedBytes: add('retainedBytes') };
+}
+
+/** Retained versions count, because they fill the store too. */
+export function largestFirst(a: Usage, b: Usage): number {
+  return b.bytes + b.retainedBytes - (a.bytes + a.retainedBytes);
 }
 
 /**

@@ -3,6 +3,7 @@ import { type ByteString, bytesOf } from '../../../shared/keys/byte-string.ts';
 import type { Footprint } from '../footprint.ts';
 import { type KeyRange, rangeOfKey } from '../key-range.ts';
 import { stripAuthor } from '../stamp.ts';
+import type { ItemCursor, ItemRange } from '../tree/item-range.ts';
 import { bytesIn } from '../tree/item-tree.ts';
 import { type Item, Items } from '../tree/items.ts';
 import { noItem, pack } from '../tree/packed-item.ts';
@@ -45,8 +46,13 @@ export class RetainedVersions {
     return bytesIn(this.#tree.root, { start, end });
   }
 
+  /** The undecoded versions, for counting and measuring them. See `keyOfVersion`. */
+  entries(range: KeyRange): ItemRange {
+    return this.#tree.entries(...toTreeRange(range));
+  }
+
   *in(range: KeyRange): Generator<RetainedVersion> {
-    for (const [, stored] of this.#tree.entries(...toTreeRange(range))) yield decodeVersion(stored);
+    for (const [, stored] of this.entries(range)) yield decodeVersion(stored);
   }
 
   /** Returns the key's newest version, or with `nth` an older one, counting from 1. */
@@ -74,7 +80,7 @@ export class RetainedVersions {
 
   /** Keeps a key's newest `left` versions and replaces the older ones with a single placeholder (gap marker). */
   trim(key: ByteString, left: number): void {
-    const versions = this.#tree.entries(...toTreeRange(rangeOfKey(key)));
+    const versions = this.entries(rangeOfKey(key));
     const excess = versions.length - left;
     if (excess <= 0) return;
     const cursor = versions.cursor();
@@ -113,6 +119,10 @@ export class RetainedVersions {
 function toTreeKey({ key, item }: RetainedVersion): ByteString {
   return (escapeKey(key) +
     item.modRevision.toString(16).padStart(versionSuffixBytes, '\0')) as ByteString;
+}
+
+export function keyOfVersion(entry: ItemCursor): ByteString {
+  return entry.key().slice(0, -versionSuffixBytes).replaceAll('\0\x01', '\0') as ByteString;
 }
 
 function toTreeRange({ start, end }: KeyRange): [ByteString, ByteString | undefined] {

@@ -3,7 +3,7 @@ import { keysService } from '../../../api/services.ts';
 import { textOf } from '../../../shared/keys/byte-string.ts';
 import type { ResponseStream } from '../grpc/response-stream.ts';
 import type { StoreClock } from '../local-node.ts';
-import { isRestricted, type Listing, walk } from '../store/listing.ts';
+import { isRestricted, type Listing, type Sizes, walk } from '../store/listing.ts';
 import { RangeItems } from './range-items.ts';
 import { itemMessage } from './responses.ts';
 
@@ -58,7 +58,7 @@ export async function rangeKeys(
   };
   if (typeof request.match === 'string') common.matched = true;
   if (request.valueContains) common.valueMatched = true;
-  const isSearch = common.matched || common.valueMatched;
+  const isSearch = common.matched || common.valueMatched || request.sizes;
   const items = new RangeItems(request, clock);
   const groups: mokv.v1.IKeyGroup[] = [];
   let bytes = 0;
@@ -83,6 +83,9 @@ export async function rangeKeys(
       ? 0
       : Math.min(valueBytes, request.valueBytesMax || valueBytes);
 
+  const sizeFields = ({ bytes, retainedBytes }: Sizes): Partial<Sizes> | undefined =>
+    request.sizes ? { bytes, ...(request.retainedSizes && { retainedBytes }) } : undefined;
+
   const summary = await walk(listing, request, {
     waitForCapacity: (valueBytes) =>
       stream.drained().then(() => stream.waitForCapacity(sentValueBytes(valueBytes))),
@@ -94,8 +97,8 @@ export async function rangeKeys(
       bytes += item.keyBytes + sent + limits.itemBytes;
       if (request.authors) bytes += item.stampBytes;
     },
-    group: (prefix, keys) => {
-      groups.push({ prefix: textOf(prefix), keys });
+    group: (prefix, keys, sizes) => {
+      groups.push({ prefix: textOf(prefix), keys, ...sizeFields(sizes) });
       bytes += prefix.length + limits.itemBytes;
     },
     flush: (isSliceOver) => {
@@ -106,5 +109,6 @@ export async function rangeKeys(
     },
     isCancelled: () => stream.cancelled,
   });
-  if (summary !== undefined) send({ ...summary, last: true });
+  if (summary === undefined) return;
+  send({ count: summary.count, more: summary.more, ...sizeFields(summary), last: true });
 }

@@ -11,8 +11,10 @@ import {
   rangeOfPrefix,
   resolveRangeSpec,
 } from '../../kv/key-range.ts';
+import { keyOfVersion, type RetainedVersions } from '../../kv/retention/retained-versions.ts';
 import type { StoreView } from '../../kv/store-state.ts';
-import { type ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
+import type { ItemCursor, ItemRange } from '../../kv/tree/item-range.ts';
+import { bytesIn } from '../../kv/tree/item-tree.ts';
 import { type Pacer, pacing } from '../../runtime/pacer/pacer.ts';
 import { invalid } from '../errors.ts';
 import type { NamedRange } from './key-access.ts';
@@ -54,6 +56,14 @@ export interface ListOptions {
   readonly valueContains?: string | null;
   readonly ignoreCase?: boolean | null;
   readonly predecessorOf?: number | null;
+  readonly sizes?: boolean | null;
+  readonly retainedSizes?: boolean | null;
+}
+
+/** `bytes` is valid only with `sizes`, and `retainedBytes` only with `retainedSizes`. */
+export interface Sizes {
+  bytes: number;
+  retainedBytes: number;
 }
 
 /** Encodes and sends list results for one API. */
@@ -62,13 +72,13 @@ export interface ListEncoder {
   waitForCapacity(bytes: number): Promise<void> | undefined;
   /** The cursor is valid only during this call. */
   item(item: ItemCursor): void;
-  group?(prefix: ByteString, keys: number): void;
+  group?(prefix: ByteString, keys: number, sizes: Sizes): void;
   /** Called after each scanned key. Return a promise to apply backpressure. */
   flush(isSliceOver: boolean): Promise<void> | undefined;
   isCancelled(): boolean;
 }
 
-interface ListSummary {
+interface ListSummary extends Sizes {
   /** Total number of keys in all items and groups. */
   readonly count: number;
   /** Whether the limit truncated the result. */
@@ -84,28 +94,73 @@ export async function walk(
   options: ListOptions,
   encoder: ListEncoder,
 ): Promise<ListSummary | undefined> {
-  const { entries, isWanted, countOf } = options.predecessorOf
+  const { entries, isWanted, countOf, bytesOf } = options.predecessorOf
     ? await planPredecessor(listing, options, options.predecessorOf)
     : planSearch(listing, options);
   const groups = new Groups(listing.permission.range, entries, options, encoder);
   const slices = listing.pacer.slices('bulk');
-  const stepsOf = ({ keyBytes, valueBytes }: ItemCursor): number =>
-    (keyBytes * (options.match?.length ?? 0) + (options.valueContains ? valueBytes : 0)) /
-    limits.comparisonsPerStep;
+  const pause: Pause = (keys, { keyBytes, valueBytes }) => {
+    const comparisons =
+      keyBytes * (options.match?.length ?? 0) + (options.valueContains ? valueBytes : 0);
+    const isOver = slices.isOver(keys + comparisons / limits.comparisonsPerStep);
+    const flushed = encoder.flush(isOver);
+    return isOver ? Promise.resolve(flushed).then(() => slices.next()) : flushed;
+  };
+  const finish = (more: boolean): ListSummary | undefined =>
+    encoder.isCancelled() ? undefined : groups.finish(more);
+  const addRetained = scanRetained(listing, options, groups, { pause, encoder });
   const item = entries.cursor();
   for (let position = 0, keys = 0; position < entries.length; position += keys) {
-    keys = countOf(groups.countedPrefixOf(item.moveTo(position)));
+    item.moveTo(position);
+    if (addRetained && !(await addRetained(item))) return finish(true);
+    const prefix = groups.countedPrefixOf(item);
+    keys = countOf(prefix);
     const isListed = isWanted(item);
     if (isListed && item.valueBytes > pacing.smallBytesMax)
       await encoder.waitForCapacity(item.valueBytes);
-    if (isListed && !groups.add(item, keys)) return { count: groups.finish(), more: true };
-    const isOver = slices.isOver(keys + stepsOf(item));
-    const flushed = encoder.flush(isOver);
-    if (flushed !== undefined) await flushed;
-    if (isOver) await slices.next();
+    if (isListed && !groups.add(item, keys, bytesOf(prefix, keys, item))) return finish(true);
+    const paused = pause(keys, item);
+    if (paused !== undefined) await paused;
     if (encoder.isCancelled()) return undefined;
   }
-  return { count: groups.finish(), more: false };
+  return finish((await addRetained?.()) === false);
+}
+
+/** Applies backpressure and time slicing after a step of a scan. */
+type Pause = (keys: number, first: ItemCursor) => Promise<void> | undefined;
+
+/**
+ * With `retainedSizes`, returns a function that adds the retained versions up to an item, or all remaining ones. It
+ * resolves with false at the limit, or if the client cancels.
+ */
+function scanRetained(
+  listing: Listing,
+  options: ListOptions,
+  groups: Groups,
+  { pause, encoder }: { readonly pause: Pause; readonly encoder: ListEncoder },
+): ((until?: Keyed) => Promise<boolean>) | undefined {
+  if (!options.retainedSizes) return undefined;
+  if (!options.sizes || options.valueContains)
+    throw invalid('retained sizes require sizes, and cannot be filtered by value');
+  const { kept } = listing.view.retention;
+  const { entries, isWanted, countOf, bytesOf } = planSearch(listing, options, kept);
+  const entry = entries.cursor();
+  const isAfter = (key: ByteString, other: Keyed): boolean =>
+    options.reverse ? key < other.key() : key > other.key();
+  let position = 0;
+  return async (until) => {
+    while (position < entries.length && !encoder.isCancelled()) {
+      const key = keyOfVersion(entry.moveTo(position));
+      if (until && isAfter(key, until)) return true;
+      const version = { key: () => key, value: () => entry.value() };
+      const prefix = groups.countedPrefixOf(version);
+      const count = countOf(prefix);
+      if (isWanted(version) && !groups.addRetained(version, bytesOf(prefix, count, entry))) break;
+      position += count;
+      await pause(count, entry);
+    }
+    return position === entries.length;
+  };
 }
 
 /** Whether the results may be incomplete because the user lacks read permission for part of the searched range. */
@@ -116,9 +171,11 @@ export function isRestricted({ permission }: Listing, { match, ignoreCase }: Lis
   return searched !== undefined && !permission.covers(searched);
 }
 
-type ItemTest = (item: ItemCursor) => boolean;
+type Keyed = Pick<ItemCursor, 'key'>;
+type ItemTest = (item: Pick<ItemCursor, 'key' | 'value'>) => boolean;
 
 const anyItem: ItemTest = () => true;
+const noKeys = { start: '', end: '' } as KeyRange;
 
 interface Search {
   /** The entries that start with the pattern's literal prefix, in list order. */
@@ -129,24 +186,44 @@ interface Search {
    * this is the number of keys under `prefix`. Otherwise it is 1, the current key.
    */
   readonly countOf: (prefix: ByteString | undefined) => number;
+  /** Returns the size of the keys that `countOf` has counted. */
+  readonly bytesOf: (prefix: ByteString | undefined, count: number, item: ItemCursor) => number;
 }
 
-function planSearch({ view, permission }: Listing, options: ListOptions): Search {
+/** The current keys or the retained versions. */
+type Source = Pick<RetainedVersions, 'entries' | 'bytesIn'>;
+
+function planSearch(
+  { view, permission }: Listing,
+  options: ListOptions,
+  source: Source = {
+    entries: ({ start, end }) => view.entries(start, end),
+    bytesIn: (range) => bytesIn(view.items.root, range),
+  },
+): Search {
   const [literal, matches] = compileKeyFilter(options);
   const contains = compileValueFilter(options);
-  const entriesIn = (range: KeyRange): ItemRange => {
-    const common = intersection(permission.range, range);
-    return common ? view.entries(common.start, common.end) : ItemRange.of([]);
-  };
-  const entries = entriesIn(resolveRangeSpec({ prefix: literal }));
-  const wantsAll = permission.allowsAll && matches === anyItem && contains === anyItem;
+  const within = (range: KeyRange): KeyRange => intersection(permission.range, range) ?? noKeys;
+  const entries = source.entries(within(resolveRangeSpec({ prefix: literal })));
+  let lastPrefix: ByteString | undefined;
   return {
     entries: options.reverse ? entries.reversed() : entries,
     // Check permission first, so that match timing cannot leak anything about forbidden key names.
     isWanted: (item) =>
       (permission.allowsAll || permission.allows(item.key())) && matches(item) && contains(item),
-    countOf: (prefix) =>
-      wantsAll && prefix !== undefined ? entriesIn(rangeOfPrefix(prefix)).length : 1,
+    countOf: (prefix) => {
+      // Decide at a group's first key, because the policy can change during the scan.
+      if (prefix === undefined || prefix === lastPrefix) return 1;
+      lastPrefix = prefix;
+      if (matches !== anyItem || contains !== anyItem) return 1;
+      if (!(permission.allowsAll || options.sizes)) return 1;
+      const range = within(rangeOfPrefix(prefix));
+      return permission.allowsAll || permission.covers(range) ? source.entries(range).length : 1;
+    },
+    bytesOf: (prefix, count, { keyBytes, valueBytes }) =>
+      options.sizes && count > 1 && prefix !== undefined
+        ? source.bytesIn(within(rangeOfPrefix(prefix)))
+        : keyBytes + valueBytes,
   };
 }
 
@@ -156,7 +233,7 @@ async function planPredecessor(
   options: ListOptions,
   revision: number,
 ): Promise<Search> {
-  const { entries, isWanted } = planSearch(listing, options);
+  const { entries, ...search } = planSearch(listing, options);
   const { permission, pacer } = listing;
   const slices = pacer.slices('bulk');
   const item = entries.cursor();
@@ -171,7 +248,7 @@ async function planPredecessor(
     if (createRevision > last.createRevision) [before, last] = [last, before];
   }
   const positions = [before.position, last.position].filter((position) => position >= 0);
-  return { entries: entries.pick(positions.sort((a, b) => a - b)), isWanted, countOf: () => 1 };
+  return { ...search, entries: entries.pick(positions.sort((a, b) => a - b)), countOf: () => 1 };
 }
 
 function compileKeyFilter({
@@ -207,13 +284,14 @@ class Groups {
   readonly #softDelimiter: ByteString;
   readonly #prefixLength: number;
   /**
-   * The current group of keys with a common prefix: the prefix, the position of its first key, and the key count so
-   * far.
+   * The current group of keys with a common prefix: the prefix, the position of its first key, and the totals so far.
    */
-  #open: { readonly prefix: ByteString; readonly first: number; keys: number } | undefined;
+  #open:
+    | ({ readonly prefix: ByteString; readonly first: number; keys: number } & Sizes)
+    | undefined;
   /** How many more items and groups the limit allows. */
   #left: number;
-  #count = 0;
+  readonly #total = { count: 0, bytes: 0, retainedBytes: 0 };
 
   constructor(
     { name }: NamedRange,
@@ -231,38 +309,53 @@ class Groups {
   }
 
   /** Adds an item to the results. Returns false if the limit has already been reached. */
-  add(item: ItemCursor, keys: number): boolean {
-    if (this.#open !== undefined && item.key().startsWith(this.#open.prefix)) {
-      this.#open.keys += 1;
-      this.#count += 1;
-      return true;
-    }
+  add(item: ItemCursor, keys: number, bytes: number): boolean {
+    if (!this.#enter(item, item.position)) return false;
+    this.#total.count += keys;
+    this.#total.bytes += bytes;
+    if (this.#open !== undefined) {
+      this.#open.keys += keys;
+      this.#open.bytes += bytes;
+    } else if (!this.#options.countOnly) this.#encoder.item(item);
+    return true;
+  }
+
+  /** Like `add`. Versions outside of any group only count toward the total. */
+  addRetained(version: Keyed, bytes: number): boolean {
+    const isGrouped = this.#groupOf(version) !== undefined;
+    if (isGrouped && !this.#enter(version, -1)) return false;
+    if (isGrouped && this.#open !== undefined) this.#open.retainedBytes += bytes;
+    this.#total.retainedBytes += bytes;
+    return true;
+  }
+
+  /** Makes the key's group the open one, if it has one. Returns false if the limit has already been reached. */
+  #enter(item: Keyed, first: number): boolean {
+    if (this.#open !== undefined && item.key().startsWith(this.#open.prefix)) return true;
     this.#closeGroup();
     if (this.#left === 0) return false;
     this.#left -= 1;
-    this.#count += keys;
-    const group = this.#groupOf(item);
-    if (group !== undefined) this.#open = { prefix: group, first: item.position, keys };
-    else if (!this.#options.countOnly) this.#encoder.item(item);
+    const prefix = this.#groupOf(item);
+    if (prefix !== undefined) this.#open = { prefix, first, keys: 0, bytes: 0, retainedBytes: 0 };
     return true;
   }
 
   /**
    * Returns the prefix of the group whose key count includes this item, or undefined if the item is listed
-   * individually. A count-only request without a limit treats all keys as one group with an empty prefix.
+   * individually. A request for only the count, without a limit, treats all keys as one group with an empty prefix.
    */
-  countedPrefixOf(item: ItemCursor): ByteString | undefined {
-    const isOneCount = this.#options.countOnly && !this.#options.limit;
+  countedPrefixOf(item: Keyed): ByteString | undefined {
+    const { countOnly, limit, sizes } = this.#options;
+    const isOneCount = countOnly && !limit && !sizes;
     return isOneCount ? ('' as ByteString) : this.#groupOf(item);
   }
 
-  /** Returns how many keys were added. */
-  finish(): number {
+  finish(more: boolean): ListSummary {
     this.#closeGroup();
-    return this.#count;
+    return { ...this.#total, more };
   }
 
-  #groupOf(item: ItemCursor): ByteString | undefined {
+  #groupOf(item: Keyed): ByteString | undefined {
     if (this.#delimiter === '' && this.#softDelimiter === '') return undefined;
     const key = item.key();
     const group = this.#upTo(this.#delimiter, key);
@@ -275,12 +368,13 @@ class Groups {
   }
 
   #closeGroup(): void {
-    if (this.#open === undefined) return;
-    const { prefix, first, keys } = this.#open;
+    const group = this.#open;
+    if (group === undefined) return;
     this.#open = undefined;
-    if (this.#options.countOnly) return;
-    if (keys === 1 && this.#upTo(this.#softDelimiter, prefix))
-      this.#encoder.item(this.#first.moveTo(first));
-    else this.#encoder.group?.(prefix, keys);
+    const { prefix, first, keys, retainedBytes } = group;
+    const { countOnly, sizes } = this.#options;
+    if (keys === 1 && retainedBytes === 0 && this.#upTo(this.#softDelimiter, prefix)) {
+      if (!countOnly) this.#encoder.item(this.#first.moveTo(first));
+    } else if (!countOnly || sizes) this.#encoder.group?.(prefix, keys, group);
   }
 }
