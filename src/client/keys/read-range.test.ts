@@ -33,13 +33,15 @@ describe('range', () => {
 
 describe('usage', () => {
   function usageFrom(responses: readonly mokv.v1.IRangeResponse[]): ReturnType<typeof readUsage> {
-    const stream = () => responses.map((one) => new mokv.v1.RangeResponse({ restricted: false, ...one }));
+    const stream = () =>
+      responses.map((one) => new mokv.v1.RangeResponse({ restricted: false, ...one }));
     const run = (...all: unknown[]) => (all[3] as (connection: unknown) => unknown)({ stream });
     return readUsage({ run } as unknown as RoutedCalls, '', { limit: 1 });
   }
 
   it('keeps the largest folder of all messages', async () => {
-    const groupsOf = (...sizes: number[]) => sizes.map((bytes) => ({ prefix: `${bytes}/`, keys: 1, bytes }));
+    const groupsOf = (...sizes: number[]) =>
+      sizes.map((bytes) => ({ prefix: `${bytes}/`, keys: 1, bytes }));
     const last = { groups: groupsOf(4), last: true, count: 5, bytes: 20, retainedBytes: 0 };
     expect(await usageFrom([{ groups: groupsOf(1, 9, 2) }, last])).toMatchObject({
       folders: [{ prefix: '9/' }],
@@ -49,7 +51,9 @@ describe('usage', () => {
   });
 
   it('fails if the node ignores the request for sizes', async () => {
-    await expect(usageFrom([{ count: 5, last: true }])).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
+    await expect(usageFrom([{ count: 5, last: true }])).rejects.toMatchObject({
+      code: 'UNIMPLEMENTED',
+    });
   });
 });
 
