@@ -46,6 +46,7 @@ export const commandTable: readonly CommandEntry[] = [
     summary: 'Write a key',
     group: 'Keys',
     singleKeyArguments: 2,
+    takesValue: true,
     load: () => import('./commands/set.ts'),
   },
   {

@@ -4,6 +4,7 @@ import type { Plan } from '../../trees/plan/plan.ts';
 import { requireConfirmable } from '../framework/arguments/confirm.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
+import { revealFlag } from '../framework/output/masking.ts';
 import { printWarning } from '../framework/output/output.ts';
 import { applyFlags, applyPlan } from './shared/trees/apply-plan.ts';
 import { outcomeSchema } from './shared/trees/plan-output.ts';
@@ -13,6 +14,7 @@ const flags = [
   ...planFlags('delete keys under --prefix that are not in the file'),
   flag('--no-ttl', 'make the keys of an export permanent'),
   ...applyFlags,
+  revealFlag,
 ];
 
 export const command = defineCommand({
@@ -30,6 +32,7 @@ export const command = defineCommand({
   flags,
   connection: 'transfer',
   schema: outcomeSchema,
+  traits: { shows: 'listing' },
   action: apply,
 });
 

@@ -8,6 +8,7 @@ import { argument } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { isStrict } from '../framework/environment.ts';
 import { ReportedExit } from '../framework/exit-codes.ts';
+import { revealFlag } from '../framework/output/masking.ts';
 import { noteWriter, printResult } from '../framework/output/output.ts';
 import { warnOrRefuse } from '../framework/safety.ts';
 import { countChanges, formatSummary, printPlan } from './shared/trees/plan-output.ts';
@@ -18,6 +19,7 @@ import { rejectTreeFlags, resolveTree, treeFlags } from './shared/trees/tree-fla
 const flags = [
   ...planFlags('also show keys under --prefix that are not in the file'),
   ...treeFlags,
+  revealFlag,
 ];
 
 export const command = defineCommand({
@@ -54,7 +56,7 @@ export const command = defineCommand({
       unchanged: z.number(),
     });
   },
-  traits: { isPaged: true, hasVerdict: true },
+  traits: { isPaged: true, hasVerdict: true, shows: 'diff' },
   action: diff,
 });
 

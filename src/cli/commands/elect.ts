@@ -10,6 +10,7 @@ import { argument, flag, parseWholeNumber } from '../framework/arguments/flags.t
 import { keepChildrenFlag, rejectProgramAsName } from '../framework/arguments/program-arguments.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { exitCodeOfSignal, ReportedExit } from '../framework/exit-codes.ts';
+import { maskerOf, revealFlag } from '../framework/output/masking.ts';
 import { isJson, printJson, printNote, write } from '../framework/output/output.ts';
 import { renderValue, valueLine } from '../framework/output/value-output.ts';
 import { warnOrRefuse } from '../framework/safety.ts';
@@ -22,6 +23,7 @@ const flags = [
   queueTtlFlag,
   graceFlag,
   keepChildrenFlag(),
+  revealFlag,
 ];
 
 export const command = defineCommand({
@@ -52,7 +54,7 @@ It receives MOKV_ELECTION (the name) and MOKV_FENCING_TOKEN. mokv exits with its
         .nullable()
         .describe('null if there is no leader'),
     }),
-  traits: ({ observe }) => ({ isFollowing: observe === true }),
+  traits: ({ observe }) => ({ isFollowing: observe === true, shows: observe && 'listing' }),
   action: elect,
 });
 
@@ -115,7 +117,7 @@ async function lead(run: Run<typeof flags>, name: string, candidate: Candidate):
     const { fencingToken } = leadership;
     // When running a program, report the election on stderr and leave stdout to the program.
     if (words.length > 0) await printNote(run, `elected leader with token ${fencingToken}`);
-    else await printLeader(run, { value, fencingToken });
+    else await printLeader(run, name, { value, fencingToken });
     const variables = { MOKV_ELECTION: name, MOKV_FENCING_TOKEN: `${fencingToken}` };
     const code =
       words.length > 0
@@ -141,7 +143,7 @@ async function observeLeaders(run: Run<typeof flags>, name: string): Promise<voi
     await firstInQueue(client, name, call);
     const leaders = observe(client, name, { signal: run.signal, ...connectionListeners(run) });
     for await (const leader of leaders) {
-      await printLeader(run, leader);
+      await printLeader(run, name, leader);
       remaining -= 1;
       if (remaining === 0) return;
     }
@@ -149,14 +151,19 @@ async function observeLeaders(run: Run<typeof flags>, name: string): Promise<voi
 }
 
 /** Prints the leader's fencing token and value, or "-" if there is no leader. */
-function printLeader(run: Run, leader: ElectedLeader | undefined): Promise<void> {
+async function printLeader(
+  run: Run,
+  name: string,
+  leader: ElectedLeader | undefined,
+): Promise<void> {
   const { stdout, options } = run;
   if (isJson(options.output)) {
     const shown = leader && { token: leader.fencingToken, ...valueFields(leader.value) };
     return printJson(run, [{ leader: shown ?? null }]);
   }
   if (leader === undefined) return write(stdout, '-\n');
-  const value = renderValue(leader.value, {}, stdout);
+  const masked = await maskerOf(run, 'listing')?.value(`${name}/`, leader.value);
+  const value = renderValue(masked ?? leader.value, {}, stdout);
   return write(stdout, valueLine(`${leader.fencingToken}\t`, value));
 }
 

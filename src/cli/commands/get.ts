@@ -55,7 +55,7 @@ JSON output includes rev, the revision to pass to 'mokv set --if-rev'.`,
   flags,
   formats: recordFormats,
   schema: ({ keyValueSchema, rawKeyShape }) => keyValueSchema.extend(rawKeyShape),
-  traits: { isPaged: true },
+  traits: ({ prefix, match }) => ({ isPaged: true, shows: (prefix ?? match) && 'listing' }),
   transaction: {
     operations: (run, keys: string[]) => {
       parseKeySelection(keys, run.options);
@@ -107,7 +107,9 @@ async function getNamed(run: Run<typeof flags>, keys: readonly string[]): Promis
     return value ? [{ type: 'item', key, value, ageMs: item?.ageMs, meta: item } as const] : [];
   });
   const single = keys.length === 1 && !isJson(options.output) ? found[0] : undefined;
-  if (single === undefined) await printWithValues(run, found);
+  // A key that is asked for by name is not masked.
+  if (single === undefined)
+    await printWithValues(withOptions(run, { ...options, reveal: true }), found);
   else if (options.meta && single.meta) await writeLines(stdout, metaLines(run, single.meta));
   else await printValue(single.value, options, stdout);
   if (absent.length > 0) throw keysNotFound(run, 'get', absent, hint);

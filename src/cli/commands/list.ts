@@ -49,7 +49,7 @@ Use jq .key rather than jq '.[].key', or jq -s to collect the lines into an arra
 
     return z.union([keyValueSchema.extend(rawKeyShape), groupSchema]);
   },
-  traits: { isPaged: true },
+  traits: ({ values }) => ({ isPaged: true, shows: values && 'listing' }),
   action: list,
 });
 

@@ -59,7 +59,11 @@ export const command = defineCommand({
 with a flag that only list supports, ls is an alias for list.`,
   arguments: [argument('[entry]', 'a folder or a pattern')],
   flags,
-  traits: { isPaged: true, excessHint: quotingHint('ls') },
+  traits: ({ values, long }) => ({
+    isPaged: true,
+    shows: (values ?? long) && 'listing',
+    excessHint: quotingHint('ls'),
+  }),
   action: ls,
 });
 
@@ -138,7 +142,8 @@ async function print(
   if (!isHumanOutput(run)) return void (await printEntries(run, entries));
   const relative = entries.map((entry): ListedEntry => {
     const name = nameOf(entry).slice(folder.length) || '.';
-    return entry.type === 'group' ? { ...entry, prefix: name } : { ...entry, key: name };
+    if (entry.type === 'group') return { ...entry, prefix: name };
+    return { ...entry, key: name, fullKey: entry.key };
   });
   if (run.options.values || run.options.meta) await printEntries(run, relative);
   else await writeStyledLines(run, layoutColumns(relative, run.stdout.columns || 80));

@@ -13,6 +13,7 @@ import type { ClientPool } from './client-pool.ts';
 import type { Environment } from './environment.ts';
 import type { CommandKind, ExitCode } from './exit-codes.ts';
 import type { ExpiryWarnings } from './expiry-warnings.ts';
+import type { Masker } from './output/masker.ts';
 import type { SchemaParts } from './output/schema-parts.ts';
 import type { KeyOperation, Traits, TraitsOf } from './traits.ts';
 
@@ -51,6 +52,8 @@ export interface CommandContext {
   readonly clients?: ClientPool;
   /** Set while a command that connects to a cluster runs. */
   readonly expiry?: ExpiryWarnings;
+  /** Set while a command with the `shows` trait runs, if its output is masked. */
+  readonly masker?: Masker | undefined;
   /** The REPL's current folder. Set only when key arguments are resolved relative to it. */
   readonly folder?: CurrentFolder | undefined;
   /** Set for a command that was read from a file or a pipe. Its errors name this line, and never repeat it. */
@@ -185,6 +188,8 @@ export interface CommandEntry {
    * concurrently with commands on other keys.
    */
   readonly singleKeyArguments?: number;
+  /** Its arguments are a key and its value, so the REPL's history omits the line if the key is a secret. */
+  readonly takesValue?: true;
   readonly load: () => Promise<{ readonly command: Declaration | GroupDeclaration }>;
 }
 

@@ -33,7 +33,10 @@ export async function runAction(context: CommandContext, parsed: ParsedCommand):
   isStrict(run.environment);
   warnOrRefuse(run, parsed.risk);
   using _ = command.getOptionValue('allowReadableFiles') ? allowReadableFiles() : undefined;
-  const act = (): Promise<void> => declaration.action(run, ...command.processedArgs);
+  const action = (): Promise<void> => declaration.action(run, ...command.processedArgs);
+  const { shows } = parsed.traits;
+  const act = async (): Promise<void> =>
+    shows ? (await import('./output/masking.ts')).withMasking(run, shows, action) : action();
   if (declaration.connection === 'none') return await act();
   const expiry = context.clients?.expiry ?? new ExpiryWarnings();
   Object.assign(run, { expiry });

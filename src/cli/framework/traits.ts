@@ -21,9 +21,14 @@ export interface Traits {
    * it, the command applies to the current folder.
    */
   readonly keyArgument?: 'none' | 'optional';
+  /** It displays values unasked, so it masks them with the guards of its clusters. Also declare `revealFlag`. */
+  readonly shows?: Display | undefined;
   /** Returns the hint for a "too many arguments" error. */
   readonly excessHint?: (words: Words) => Hint | undefined;
 }
+
+/** A listing or a plan has masked values only on a terminal. A diff always has, because it ends up in CI logs. */
+export type Display = 'listing' | 'diff';
 
 export type KeyOperation = Extract<AnyOperation, { readonly key: string }>;
 

@@ -63,14 +63,14 @@ export async function openCommandShell(outer: CommandContext): Promise<CommandSh
 
 class ConsoleShell implements CommandShell {
   readonly commands: readonly string[];
-  readonly history: History;
+  readonly history: CommandShell['history'];
   readonly #outer: CommandContext;
   readonly #session: Session;
   readonly #stdout = new LineStream(() => this.#terminal, 'normal');
   readonly #stderr = new LineStream(() => this.#terminal, 'dim');
   /**
-   * Clients for tab completion. They are separate from the session's clients, so that completion requests don't appear
-   * in a command's RPC trace.
+   * Clients for tab completion and the history. They are separate from the session's, so that their requests don't
+   * appear in a command's RPC trace.
    */
   readonly #clients = new ClientPool();
   readonly #closing = new AbortController();
@@ -82,7 +82,10 @@ class ConsoleShell implements CommandShell {
   #hasEdited = false;
 
   constructor(outer: CommandContext, connection: ResolvedConnection, history: History) {
-    this.history = history;
+    this.history = {
+      entries: history.entries,
+      add: (line) => history.add(line, this.#backgroundContext),
+    };
     this.#outer = outer;
     // Disable colors, and also progress bars because they move the cursor.
     const environment = { ...outer.environment, mokvNoColor: '1', term: 'dumb' };
@@ -159,9 +162,7 @@ class ConsoleShell implements CommandShell {
   }
 
   complete(line: string, own: readonly OwnCommand[]): Promise<LineCompletion> {
-    // Don't use the session's signal: it belongs to the last command and may already be aborted.
-    const separate = { clients: this.#clients, signal: this.#closing.signal };
-    return completeLine({ ...this.#session.context, ...separate }, line, own);
+    return completeLine(this.#backgroundContext, line, own);
   }
 
   advise(line: string, own: readonly OwnCommand[]): Promise<LineAdvice> {
@@ -180,6 +181,11 @@ class ConsoleShell implements CommandShell {
     this.#closing.abort('SIGTERM');
     await Promise.allSettled([this.#stopConnecting(), this.#hasEdited && this.#running]);
     await Promise.all([this.#session.close(), this.#clients.close()]);
+  }
+
+  /** The session's signal belongs to the last command, and may already be aborted. */
+  get #backgroundContext(): CommandContext {
+    return { ...this.#session.context, clients: this.#clients, signal: this.#closing.signal };
   }
 
   get #readonly(): 'on' | 'off' {
@@ -218,9 +224,10 @@ function preconnect(context: CommandContext): () => Promise<unknown> {
  * Falls back to in-memory history if the file is unreadable, so that the dashboard still starts. `mokv repl` reports
  * the error.
  */
-async function openHistory({ environment }: CommandContext): Promise<History> {
-  const saved = await History.open(historyPath(environment)).catch(ignoreMokvError);
-  return saved ?? History.open(undefined);
+async function openHistory(outer: CommandContext): Promise<History> {
+  const commands = [...outer.folderCommands, ...outer.commands];
+  const saved = await History.open(historyPath(outer.environment), commands).catch(ignoreMokvError);
+  return saved ?? History.open(undefined, commands);
 }
 
 /** A line-based output stream that acts as a TTY, so that commands align tables and print confirmations. */

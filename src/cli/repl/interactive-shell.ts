@@ -139,12 +139,13 @@ export class InteractiveShell {
   async #runEntry(text: string): Promise<void> {
     const { session, history, screen, signal, report } = this.#options;
     using running = new LinkedAbortController(signal);
-    // Set this first: saving the history can be slow, and Ctrl-C must cancel the entry meanwhile.
     this.#running = running;
-    await history.add(text).catch(report);
     if (text.trim() !== '') {
-      if (!running.signal.aborted)
-        await runInteractiveLine(session, text, running.signal).catch(report);
+      // Saving may have to fetch the guards, which must not delay the commands.
+      await Promise.all([
+        history.add(text, { ...session.context, signal: running.signal }).catch(report),
+        runInteractiveLine(session, text, running.signal).catch(report),
+      ]);
       screen.ensureNewLine();
       screen.forgetLastLine();
       void this.#monitor.refresh();

@@ -56,8 +56,9 @@ export async function runInteractive(
     saveSettings: () => writeSettings(settingsFile, settings),
     clearScreen: () => shell.clearScreen(),
   });
-  const saved = await History.open(historyPath(environment)).catch(reportExpected);
-  const history = saved ?? (await History.open(undefined));
+  const { commands } = session;
+  const saved = await History.open(historyPath(environment), commands).catch(reportExpected);
+  const history = saved ?? (await History.open(undefined, commands));
   // runShell has checked that both are terminals.
   const input = outer.stdin as NodeJS.ReadStream;
   const output = outer.stdout as NodeJS.WriteStream;

@@ -3,6 +3,7 @@ import { builtInGuards, type Guard } from './guard.ts';
 import { GuardIndex } from './guard-index.ts';
 
 export const mask = '••••';
+const changedMask = `${mask} (changed)`;
 
 const limits = {
   /** Each password that only one version has costs a search of the other. With more, both are masked whole. */
@@ -12,7 +13,7 @@ const limits = {
 // Values are searched as Latin-1, so that any bytes survive. That rules out \s, which matches a byte of "à".
 const masks = {
   same: Buffer.from(mask).toString('latin1'),
-  changed: Buffer.from(`${mask} (changed)`).toString('latin1'),
+  changed: Buffer.from(changedMask).toString('latin1'),
 } as const;
 const privateKey = /-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY/;
 /** Consumes the rest of the URL even if it has no @, which keeps the time linear. JSON may escape the slashes. */
@@ -20,7 +21,7 @@ const urlUser = /(:\\?\/\\?\/[^\0- ":/?#[]*:)(.*?)(?=:\\?\/\\?\/|[\0- "]|$)/g;
 const urlParameter = /([?&;](?:password|pwd)=)([^\0- "&]+)/gi;
 
 /** A value, or undefined where the key does not exist. */
-type Version = Uint8Array | undefined;
+export type Version = Uint8Array | undefined;
 
 /** Decides what is displayed in place of a value. Masking is not a permission. */
 export class Secrets {
@@ -34,8 +35,12 @@ export class Secrets {
   constructor(guards: readonly Guard[] | ((key: string) => boolean) | undefined) {
     if (typeof guards !== 'object') this.#hasKey = guards;
     else {
-      const index = new GuardIndex(guards.filter(({ secret }) => secret));
-      this.#hasKey = (key) => index.find(key).length > 0;
+      // Built on first use, because every listing loads this module.
+      let index: GuardIndex<Guard> | undefined;
+      this.#hasKey = (key) => {
+        index ??= new GuardIndex(guards.filter(({ secret }) => secret));
+        return index.find(key).length > 0;
+      };
     }
   }
 
@@ -69,6 +74,11 @@ export class Secrets {
       b === next ? after : Buffer.from(b, 'latin1'),
     ];
   }
+}
+
+/** Whether the text stands for a whole value. */
+export function isMask(text: string): boolean {
+  return text === mask || text === changedMask;
 }
 
 function latin1Of(value: Uint8Array): string {

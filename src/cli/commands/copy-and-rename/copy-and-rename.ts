@@ -32,6 +32,7 @@ export const copyCommand = defineCommand({
   notes: treeHelp,
   arguments: [argument('<key>', 'key to copy'), argument('<new-key>', 'destination key')],
   flags: copyFlags,
+  traits: ({ recursive }) => ({ shows: recursive && 'listing' }),
   schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
   action: (run, from: string, to: string) => move(run, { from, to, keepsSource: true }),
 });
@@ -47,6 +48,7 @@ export const renameCommand = defineCommand({
   notes: treeHelp,
   arguments: [argument('<key>', 'key to rename'), argument('<new-key>', 'destination key')],
   flags: renameFlags,
+  traits: ({ recursive }) => ({ shows: recursive && 'listing' }),
   schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
   action: (run, from: string, to: string) => move(run, { from, to, keepsSource: false }),
 });

@@ -16,6 +16,7 @@ import { withTransferClient } from '../../framework/arguments/connection-options
 import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
 import { ifRevFlag } from '../../framework/arguments/write-options.ts';
 import type { Run } from '../../framework/command-context.ts';
+import { revealFlag } from '../../framework/output/masking.ts';
 import { applyFlags, applyPlan } from '../shared/trees/apply-plan.ts';
 import { countChanges } from '../shared/trees/plan-output.ts';
 import { withTreeContext } from '../shared/trees/tree-context.ts';
@@ -28,6 +29,7 @@ export const renameFlags = [
   ...listFlags,
   allowPartialFlag,
   ...applyFlags,
+  revealFlag,
 ];
 
 export const copyFlags = [

@@ -58,7 +58,11 @@ changes to the store, plus any versions retained by 'mokv retention' rules.`,
     changeSchema.extend({
       previous: z.object(valueShape).optional().describe('previous value (with --diff)'),
     }),
-  traits: { isPaged: true, keyArgument: 'optional' },
+  traits: ({ diff }) => ({
+    isPaged: true,
+    keyArgument: 'optional',
+    shows: diff ? 'diff' : 'listing',
+  }),
   action: history,
 });
 

@@ -18,6 +18,7 @@ import {
 import { parsePrefixSelection } from '../../framework/arguments/key-selection.ts';
 import { ifRevFlag } from '../../framework/arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../framework/command-context.ts';
+import { revealFlag } from '../../framework/output/masking.ts';
 import { readBackup } from '../shared/read-backup.ts';
 import { applyFlags, applyPlan } from '../shared/trees/apply-plan.ts';
 import { withTreeContext } from '../shared/trees/tree-context.ts';
@@ -45,6 +46,7 @@ const flags = [
   siblingsFlag,
   ifRevFlag,
   ...applyFlags,
+  revealFlag,
 ];
 
 export const command = defineCommand({
@@ -64,6 +66,7 @@ if it would have expired by now. Leased keys are skipped and reported on stderr.
   flags,
   connection: 'transfer',
   schema: revertSchema,
+  traits: { shows: 'listing' },
   action: revert,
 });
 

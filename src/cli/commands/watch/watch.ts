@@ -70,6 +70,7 @@ If the command fails, watch exits with the same code.`,
   schema: ({ changeSchema }) => changeSchema,
   traits: ({ exec }) => ({
     isFollowing: !exec,
+    shows: exec ? undefined : 'listing',
     excessHint: ({ literals }) =>
       literals &&
       `to run a command for each change, use ${sh`--exec=${literals.map(shellWord).join(' ')}`}`,

@@ -130,8 +130,10 @@ async function withOpenClient<Result>(
   };
   let client: KvClient | undefined;
   try {
-    client = await (clients?.open(key, open) ?? open());
-    return await use(client);
+    const opened = await (clients?.open(key, open) ?? open());
+    client = opened;
+    const work = (): Promise<Result> => use(opened);
+    return await (run.masker?.whileConnected(run, { name: key, client }, work) ?? work());
   } catch (error) {
     throw expiry?.explain(key, error) ?? (await withConnectionHint(error, run));
   } finally {

@@ -3,27 +3,59 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { Secrets } from '../../../shared/guards/secrets.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { LocalRun } from '../command-context.ts';
-import { isJson } from './output.ts';
+import type { Display } from '../traits.ts';
+import { Masker } from './masker.ts';
+import { isJson, printNote } from './output.ts';
 
 export const revealFlag = flag('--reveal', 'show secrets instead of masking them').helpGroup(
   'Output:',
 );
 export type RevealOptions = Partial<OptionsOf<typeof revealFlag>>;
 
-/** A listing is masked only on a terminal. A diff or plan is always masked, because it ends up in CI logs. */
-type Display = 'listing' | 'diff';
+type MaskedRun = LocalRun<RevealOptions & { base64?: unknown; hex?: unknown }>;
+
+function isMasked({ options, stdout }: MaskedRun, display: Display): boolean {
+  if (options.reveal || isJson(options.output)) return false;
+  const isExact = options.output === 'raw' || options.base64 || options.hex;
+  return display === 'diff' || (stdout.isTTY === true && !isExact);
+}
 
 /**
  * Returns what to mask in the command's output, without a request if it is not masked. It never rejects, so start it
  * before the read and await it afterward.
  */
 export async function fetchSecrets(
-  { options, stdout }: LocalRun<RevealOptions>,
+  run: MaskedRun,
   client: KvClient,
   call: CallOptions,
   display: Display,
 ): Promise<Secrets> {
-  const isExact = options.reveal || isJson(options.output) || options.output === 'raw';
-  if (isExact || (display === 'listing' && !stdout.isTTY)) return Secrets.revealed;
-  return client.guards.secrets(call);
+  return isMasked(run, display) ? client.guards.secrets(call) : Secrets.revealed;
+}
+
+/** Returns undefined if the output is exact. A command without the `shows` trait gets only the built-in guards. */
+export function maskerOf(run: MaskedRun, display: Display): Masker | undefined {
+  return isMasked(run, display) ? (run.masker ?? new Masker()) : undefined;
+}
+
+/** A REPL mentions --reveal only once. */
+const notifiedSessions = new WeakSet<object>();
+
+/** Runs the action of a command with the `shows` trait. */
+export async function withMasking(
+  run: MaskedRun,
+  display: Display,
+  act: () => Promise<void>,
+): Promise<void> {
+  const masker = maskerOf(run, display);
+  Object.assign(run, { masker });
+  try {
+    await act();
+  } finally {
+    const session = run.clients ?? run;
+    if (masker?.hasMasked && !notifiedSessions.has(session)) {
+      notifiedSessions.add(session);
+      await printNote(run, 'secrets are masked; add --reveal to show them');
+    }
+  }
 }

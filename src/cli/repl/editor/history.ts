@@ -6,9 +6,12 @@ import { followLinks } from '../../../shared/files/follow-links.ts';
 import { checkPrivateDirectory } from '../../../shared/files/private-mode.ts';
 import { readSmallFile } from '../../../shared/files/small-file.ts';
 import { isStream } from '../../../shared/files/stream-file.ts';
+import { Secrets } from '../../../shared/guards/secrets.ts';
 import { hasSecret } from '../../../shared/text/secret-text.ts';
 import { joinLines, splitText, trySplitTyped } from '../../../terminal/shell-words.ts';
+import type { CommandContext } from '../../framework/command-context.ts';
 import type { Environment } from '../../framework/environment.ts';
+import { type Place, writesClusterSecret, writesSecret } from './secret-lines.ts';
 
 const limits = {
   entriesMax: 1000,
@@ -20,10 +23,14 @@ const limits = {
 /** Command history, kept in memory and in a file that only its owner can read. Lines with secrets are not saved. */
 export class History {
   readonly #path: string | undefined;
+  readonly #place: Place;
   readonly #entries: string[];
+  /** Entries that write a secret of the cluster, or may turn out to. */
+  readonly #hidden = new Set<string>();
 
-  private constructor(path: string | undefined, entries: string[]) {
+  private constructor(path: string | undefined, place: Place, entries: string[]) {
     this.#path = path;
+    this.#place = place;
     this.#entries = entries;
   }
 
@@ -31,12 +38,13 @@ export class History {
    * Loads the history file, or creates an in-memory history if `path` is undefined or a stream such as /dev/null. Rejects
    * with a FILE_PERMISSION, CONFIG or DISK error.
    */
-  static async open(path: string | undefined): Promise<History> {
-    if (path === undefined || (await isStream(path))) return new History(undefined, []);
+  static async open(path: string | undefined, commands: Place['commands'] = []): Promise<History> {
+    const place = { commands };
+    if (path === undefined || (await isStream(path))) return new History(undefined, place, []);
     await checkPrivateDirectory(dirname(path));
     await makePrivateDirectory(dirname(path));
-    const entries = await readEntries(path).catch(rethrowFileError('read', path));
-    return new History(path, entries.reverse().slice(0, limits.entriesMax));
+    const entries = await readEntries(path, place).catch(rethrowFileError('read', path));
+    return new History(path, place, entries.reverse().slice(0, limits.entriesMax));
   }
 
   /** History entries, newest first. */
@@ -47,17 +55,28 @@ export class History {
   /** Returns the rest of the newest entry that starts with `text`, except for secrets and multiline entries. */
   suggest(text: string): string {
     const isMatch = (entry: string): boolean =>
-      entry.startsWith(text) && !/\p{Cc}/u.test(entry) && mayBeSaved(entry);
+      entry.startsWith(text) &&
+      !/\p{Cc}/u.test(entry) &&
+      !this.#hidden.has(entry) &&
+      mayBeSaved(this.#place, entry);
     return text === '' ? '' : (this.#entries.find(isMatch)?.slice(text.length) ?? '');
   }
 
-  /** Adds an entry. The file has one entry per line, so a multiline entry is joined there. */
-  async add(text: string): Promise<void> {
+  /**
+   * Adds an entry. The file has one entry per line, so a multiline entry is joined there. With the `context`
+   * in which the line is about to run, the cluster's guards and the current folder count too.
+   */
+  async add(text: string, context?: CommandContext): Promise<void> {
     const entry = toSingleLine(text);
     if (entry.trim() === '' || text === this.#entries[0]) return;
     this.#entries.unshift(text);
-    this.#entries.splice(limits.entriesMax);
-    if (this.#path === undefined || !mayBeSaved(entry)) return;
+    for (const old of this.#entries.splice(limits.entriesMax))
+      if (!this.#entries.includes(old)) this.#hidden.delete(old);
+    if (!mayBeSaved(this.#place, entry)) return;
+    this.#hidden.add(text);
+    if (context && (await writesClusterSecret(context, entry))) return;
+    this.#hidden.delete(text);
+    if (this.#path === undefined) return;
     await appendFile(this.#path, `${entry}\n`, { mode: 0o600 }).catch(
       rethrowFileError('write', this.#path),
     );
@@ -76,14 +95,14 @@ export function historyPath(environment: Environment): string | undefined {
  * Reads the entries, oldest first. Trims a file that exceeds twice the entry limit, and removes stored entries that
  * contain secrets.
  */
-async function readEntries(path: string): Promise<string[]> {
+async function readEntries(path: string, place: Place): Promise<string[]> {
   const file = await readSmallFile(path, { bytesMax: limits.fileBytesMax }).catch(
     ignoreMissingFile,
   );
   if (file === undefined) return [];
   if ((file.stats.mode & 0o077) !== 0) await chmod(path, 0o600);
   const saved = `${file.bytes}`.split('\n').filter((line) => line !== '');
-  const entries = saved.filter(mayBeSaved);
+  const entries = saved.filter((entry) => mayBeSaved(place, entry));
   if (entries.length === saved.length && saved.length <= 2 * limits.entriesMax) return entries;
   const kept = entries.slice(-limits.entriesMax);
   const cut = kept.map((entry) => `${entry}\n`).join('');
@@ -106,8 +125,9 @@ function toSingleLine(text: string): string {
 }
 
 /** Lines that start with a space are not saved, as in other shells. Neither are lines that contain a secret. */
-function mayBeSaved(entry: string): boolean {
+function mayBeSaved(place: Place, entry: string): boolean {
   if (/^\s/.test(entry) || entry.length > limits.savedEntryChars || hasSecret(entry)) return false;
+  if (writesSecret(place, entry, Secrets.builtIn)) return false;
   return splitText(entry).commands.every((command) => {
     const words = command.map(({ value }) => value.toLowerCase());
     const isPolicy = words.join(' ').includes('acl policy set');

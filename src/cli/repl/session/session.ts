@@ -247,7 +247,7 @@ export class Session {
   }
 }
 
-function isCd(typed: readonly string[]): boolean {
+export function isCd(typed: readonly string[]): boolean {
   const words = withoutRepeat(typed);
   return words[commandIndex(words)]?.toLowerCase() === 'cd';
 }

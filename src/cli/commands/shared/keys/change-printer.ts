@@ -9,6 +9,7 @@ import { authorLine } from '../../../../terminal/author-line.ts';
 import { plain, textOf } from '../../../../terminal/styled-text.ts';
 import type { PlannedChange } from '../../../../trees/plan/plan.ts';
 import { type LocalRun, withOptions } from '../../../framework/command-context.ts';
+import { maskerOf } from '../../../framework/output/masking.ts';
 import { isJson } from '../../../framework/output/output.ts';
 import { writeStyledLines } from '../../../framework/output/styled-output.ts';
 import { renderValue } from '../../../framework/output/value-output.ts';
@@ -37,10 +38,9 @@ export class ChangePrinter extends RecordPrinter {
   async addChange(change: KeyChange): Promise<void> {
     const run = this.#run;
     const { options } = run;
-    const record = toChangeRecord(change);
     const isDiff = options.diff && !isJson(options.output);
-    if (!isDiff && !isHumanOutput(run)) return this.add(record);
-    await this.#printAuthor(change);
+    const hasHeading = isDiff || isHumanOutput(run);
+    if (hasHeading) await this.#printAuthor(change);
     const planned = isDiff && toPlannedChange(change);
     if (planned) {
       this.count += 1;
@@ -48,10 +48,14 @@ export class ChangePrinter extends RecordPrinter {
       const nonQuietRun = withOptions(run, { ...options, quiet: false });
       return printPlan(nonQuietRun, { changes: [planned], unchanged: 0 }, true);
     }
-    const { type, item } = change;
+    const masker = maskerOf(run, isDiff ? 'diff' : 'listing');
+    const { type, key, item } = change;
+    const value = masker && item ? await masker.value(key, item.value) : item?.value;
+    const record = toChangeRecord(change, value);
+    if (!hasHeading) return this.add(record);
     // Indent a value's continuation lines so they can't be mistaken for an author heading.
-    const after = item
-      ? `${renderValue(item.value, options, { isTTY: true })}`.replaceAll('\n', '\n\t')
+    const after = value
+      ? `${renderValue(value, options, { isTTY: true })}`.replaceAll('\n', '\n\t')
       : describeExpiry(change);
     return this.add({ ...record, before: `  ${type}  `, after });
   }
@@ -82,9 +86,9 @@ function toPlannedChange({ key, item, previous: before }: KeyChange): PlannedCha
 }
 
 /** Builds the output record: revision, type, key, and the value or "expired". */
-function toChangeRecord(change: KeyChange): KeyRecord {
+function toChangeRecord(change: KeyChange, shown: Uint8Array | undefined): KeyRecord {
   const { type, key, rawKey, revision, item, initial, expired, author, previous } = change;
-  const after = expired ? 'expired' : item?.value;
+  const after = expired ? 'expired' : shown;
   const fields = () =>
     item
       ? { ...valueFields(item.value), ...metaFields(item), initial }

@@ -6,6 +6,7 @@ import { escapeLine } from '../../../../terminal/escape-control.ts';
 import { type Line, plain, textOf } from '../../../../terminal/styled-text.ts';
 import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
 import type { Run } from '../../../framework/command-context.ts';
+import { maskerOf } from '../../../framework/output/masking.ts';
 import { expiryText, type ItemMeta } from '../../../framework/output/value-output.ts';
 import type { ListedEntry } from './list-entries.ts';
 import {
@@ -40,8 +41,13 @@ export async function printEntries(
   valuesHead: readonly string[] = ['KEY', 'VALUE'],
 ): Promise<number> {
   const printer = new RecordPrinter(run, run.options.meta ? metaHead : valuesHead);
+  const masker = run.options.values ? maskerOf(run, 'listing') : undefined;
   try {
-    for await (const entry of entries) await printer.add(toRecord(entry, run));
+    for await (let entry of entries) {
+      if (masker && entry.type === 'item')
+        entry = { ...entry, value: await masker.value(entry.fullKey ?? entry.key, entry.value) };
+      await printer.add(toRecord(entry, run));
+    }
   } finally {
     await printer.flush();
   }

@@ -13,6 +13,8 @@ export type ListedEntry =
   | {
       readonly type: 'item';
       readonly key: string;
+      /** Set if `key` is relative to a folder. */
+      readonly fullKey?: string;
       readonly rawKey?: Uint8Array | undefined;
       readonly value: Uint8Array;
       /** Undefined for --default values and for Go mökv servers, which have no revisions. */

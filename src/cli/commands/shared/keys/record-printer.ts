@@ -4,6 +4,7 @@ import { type Line, plain } from '../../../../terminal/styled-text.ts';
 import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
 import type { LocalRun, OutputOptions } from '../../../framework/command-context.ts';
 import type { AlignedRows, ShellScreen } from '../../../framework/output/interactive-output.ts';
+import { revealFlag } from '../../../framework/output/masking.ts';
 import { BufferedOutput, isJson, write, writeRaw } from '../../../framework/output/output.ts';
 import { writeStyledLines } from '../../../framework/output/styled-output.ts';
 import {
@@ -26,6 +27,7 @@ export const recordFlags = [
   flag('--base64', 'print values as Base64').conflicts(['raw', 'json', 'output', 'hex']),
   flag('--hex', 'print values as hexadecimal').conflicts(['raw', 'json', 'output']),
   flag('-0, --null', 'terminate records with NUL instead of a newline'),
+  revealFlag,
 ].map((one) => one.helpGroup('Output:'));
 export type RecordOptions = Partial<OptionsOf<typeof recordFlags>> & OutputOptions;
 

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { isMask } from '../../../../shared/guards/secrets.ts';
 import { commonPrefixLength } from '../../../../shared/text/common-prefix.ts';
 import { diffLines } from '../../../../shared/text/diff-lines.ts';
 import { formatBytes } from '../../../../shared/text/quantity.ts';
@@ -10,10 +11,13 @@ import { valueDiff } from '../../../../terminal/value-diff.ts';
 import type { Plan, PlannedChange } from '../../../../trees/plan/plan.ts';
 import { type LocalRun, reportToHost } from '../../../framework/command-context.ts';
 import { colorLevel, loadChalk } from '../../../framework/output/color.ts';
+import type { Masker } from '../../../framework/output/masker.ts';
+import { maskerOf } from '../../../framework/output/masking.ts';
 import { isJson, printResult, writeRaw } from '../../../framework/output/output.ts';
 import type { SchemaParts } from '../../../framework/output/schema-parts.ts';
 import { writeStyledLines } from '../../../framework/output/styled-output.ts';
 
+const none = new Uint8Array();
 const signs = { create: '+', update: '~', delete: '-' } as const;
 const colors: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
   '+': 'green',
@@ -23,7 +27,7 @@ const colors: Readonly<Record<string, 'green' | 'yellow' | 'red'>> = {
 
 /**
  * Prints a line such as "+ cfg/a" per change, except with --quiet or JSON output. By default, values are shown only on
- * a terminal, to keep secrets out of CI logs.
+ * a terminal, to keep even unguarded secrets out of CI logs.
  */
 export async function printPlan(
   run: LocalRun,
@@ -38,7 +42,9 @@ export async function printPlan(
     const color = colors[line.trimStart().charAt(0)];
     return `${color === undefined ? line : paint[color](line)}\n`;
   };
-  for (const change of changes) {
+  const masker = showsValues ? maskerOf(run, 'diff') : undefined;
+  for (const exact of changes) {
+    const change = masker ? await maskChange(masker, exact) : exact;
     const values =
       change.action === 'update' && !change.isTypeOnly ? [change.before.value, change.after] : [];
     if (stdout.isTTY && !values.every(isWord)) {
@@ -52,6 +58,16 @@ export async function printPlan(
   }
 }
 
+async function maskChange(masker: Masker, change: PlannedChange): Promise<PlannedChange> {
+  const { key, before, after } = valuesOf(change);
+  const [old = none, next = none] = await masker.change(key, before, after);
+  if (change.action === 'create') return { ...change, after: next };
+  const item = { ...change.before, value: old };
+  return change.action === 'delete'
+    ? { ...change, before: item }
+    : { ...change, before: item, after: next };
+}
+
 function valuesOf(change: PlannedChange): PlannedValues {
   return {
     key: change.key,
@@ -62,7 +78,9 @@ function valuesOf(change: PlannedChange): PlannedValues {
 
 /** Whether a value is so simple that `"10" -> "20"` is easier to read than a diff. */
 function isWord(value: Uint8Array): boolean {
-  return value.length <= limits.wordBytes && /^[\w.:/-]*$/.test(Buffer.from(value).toString());
+  if (value.length > limits.wordBytes) return false;
+  const text = Buffer.from(value).toString();
+  return isMask(text) || /^[\w.:/-]*$/.test(text);
 }
 
 /** Prints the result of a plan, or the expected result with --dry-run. `outcomeSchema` describes the JSON record. */
@@ -172,5 +190,7 @@ function trimContext(lines: string[]): string[] {
 
 /** Returns a quoted preview of a text value, or the size of a binary value. */
 function previewValue(value: Uint8Array): string {
-  return isUtf8(value) ? quoted(Buffer.from(value).toString()) : `(${formatBytes(value.length)})`;
+  if (!isUtf8(value)) return `(${formatBytes(value.length)})`;
+  const text = Buffer.from(value).toString();
+  return isMask(text) ? text : quoted(text);
 }

@@ -65,6 +65,7 @@ export function resolveTree<Options>(
   context: string | undefined,
 ): Side<Options> {
   const prefix = checkText('the prefix', treePrefix(given));
+  run.masker?.prefixes.push(prefix);
   if (context === undefined) return { run, prefix, name: quoted(prefix) };
   const contextRun = withOptions(run, { ...run.options, ...clearedConnectionFlags, context });
   return { run: contextRun, prefix, name: `${quoted(prefix)} in ${context}` };
