@@ -54,7 +54,7 @@ it('finds a folder that has only retained versions', () => {
 it('exports the usage and limit of a quota for as long as it exists', () => {
   const node = nodeWith({ 'pay/#': 2, 'shop/#': 1 });
   const families = quotaMetrics(() => measureQuotas(node.subjects.trust, node.summary));
-  const scrape = () => families.flatMap(({ read }) => read());
+  const scrape = () => families.flatMap<unknown>(({ read }) => read());
   const change = (trust: TrustChange) => {
     const { version } = node.subjects;
     node.apply({ type: 'setSubject', version, name: '', subject: undefined, loginKey: '', trust });
