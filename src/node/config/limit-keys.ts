@@ -18,7 +18,7 @@ export const limitKeys = {
     default: ({ memory, stateLimits }: DefaultsContext) =>
       String(computeStoreBudget(memory, stateLimits).bytes),
     defaultHelp: 'the capacity of the member with the least memory',
-    help: 'total size of keys and values above which writes that add data are rejected; 0 means no limit',
+    help: 'total size of keys and values above which writes that add data are rejected; the lowest nonzero value of any running member applies, and 0 sets no limit',
   },
   'history-bytes-max': {
     topic: 'limits',

@@ -8,6 +8,7 @@ import { Store } from '../kv/store.ts';
 import { computeMemberBudget } from '../runtime/memory/member-budget.ts';
 import { MemoryPool } from '../runtime/memory/pool.ts';
 import { StoreQuota } from '../runtime/memory/store-quota.ts';
+import type { PoolChange } from '../server/administration/gossip-service.ts';
 import { encodeMemoryTag, type MemberMemoryOptions, trackMemberMemory } from './member-memory.ts';
 
 const MiB = 1024 * 1024;
@@ -41,10 +42,11 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
       done();
     },
   };
+  const subscribe = vi.fn<MemberMemoryOptions['gossip']['subscribe']>();
   vi.useFakeTimers();
   trackMemberMemory({
     config: leader.config,
-    gossip: { setTag },
+    gossip: { setTag, subscribe },
     pool: { members: () => members },
     replica,
     quota,
@@ -55,7 +57,7 @@ async function leaderOf(...all: (Record<string, string> | undefined)[]) {
     vi.advanceTimersByTime(5000);
     return [store.limits.historyBytes / MiB, store.limits.sessionsBytes / MiB];
   };
-  return { members, leader, setTag, store, quota, settled };
+  return { members, leader, setTag, subscribe, store, quota, settled };
 }
 
 const larger = { 'history-bytes-max': '100MiB' };
@@ -155,4 +157,30 @@ it('logs the ceiling of the smallest member once the store has a retention rule'
   const prefix = byteStringOfText('');
   applyBatches(store, [[{ type: 'setRetention', prefix, versions: 2, deletedMs: 0 }]]);
   expect(settled() && store.limits.ceiling).toMatchObject({ bytes: 40 * MiB, storeBytes: 0 });
+});
+
+const limitOf = (size: string) => ({ ...gibibyte, 'store-bytes-max': size });
+
+it.each([
+  ['is inherited', [gibibyte, limitOf('4MiB'), limitOf('4MiB')], 4, 'n1, n2'],
+  ['is the lowest', [limitOf('8MiB'), limitOf('6MiB'), limitOf('4MiB')], 4, 'n2'],
+  ['is not lifted by 0', [limitOf('0'), limitOf('4MiB'), limitOf('0')], 4, 'n1'],
+  ['is kept beside an unset one', [limitOf('4MiB'), gibibyte], 4, 'n0'],
+  ['is the same everywhere', [limitOf('4MiB'), limitOf('4MiB')], 4, 'every node'],
+])('store-bytes-max %s, even before the first poll', async (_, flags, size, where) => {
+  const { quota } = await leaderOf(...flags);
+  expect(quota.bytesMax).toBe(size * MiB);
+  expect(quota.fix).toBe(`delete keys or leases, or raise store-bytes-max on ${where}`);
+});
+
+it.each([
+  ['has failed', { status: 'failed' }],
+  ['has left', { status: 'left' }],
+  ['is a temporary replica', { tags: new Map([['memory', 'temporary']]) }],
+])('the store-bytes-max of a member that %s does not count', async (_, change) => {
+  const { members, subscribe, quota } = await leaderOf(limitOf('0'), limitOf('4MiB'));
+  expect(quota.bytesMax).toBe(4 * MiB);
+  Object.assign(members[1] ?? {}, change);
+  subscribe.mock.calls[0]?.[0].received({} as PoolChange);
+  expect(quota.bytesMax).toBe(0);
 });

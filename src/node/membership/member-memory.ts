@@ -43,11 +43,13 @@ const limits = {
 interface MemberMemory extends StateLimits {
   readonly budget: MemberBudget;
   readonly isSessionsLimitSet: boolean;
+  /** 0 if the member has no `store-bytes-max`, or is too old to advertise it. */
+  readonly storeBytesMax: number;
 }
 
 /** Encodes the `memory` gossip tag. */
 export function encodeMemoryTag(
-  { stateLimits, isSessionsLimitSet }: NodeConfig,
+  { stateLimits, isSessionsLimitSet, storeBytesMax }: NodeConfig,
   { present, max, heapBytes }: MemberBudget,
   exemption: Exemption | undefined,
 ): string {
@@ -61,6 +63,7 @@ export function encodeMemoryTag(
     present.withRestoreBytes,
     max.storeBytes,
     max.withRestoreBytes,
+    ...(storeBytesMax ? [storeBytesMax] : []),
   ].join(',');
 }
 
@@ -68,7 +71,7 @@ export function encodeMemoryTag(
 function parseMemoryTag(member: string, tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
   const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0, isSet] = numbers;
-  const [withRestoreBytes, bytesMax, withRestoreBytesMax] = numbers.slice(5);
+  const [withRestoreBytes, bytesMax, withRestoreBytesMax, storeBytesMax = 0] = numbers.slice(5);
   if (!(bytes && heapBytes && withRestoreBytes && bytesMax && withRestoreBytesMax))
     return undefined;
   if (Math.min(historyBytes, sessionsBytes) < stateBytesMin) return undefined;
@@ -78,13 +81,13 @@ function parseMemoryTag(member: string, tag = ''): MemberMemory | undefined {
     present: { storeBytes: bytes, withRestoreBytes },
     max: { storeBytes: bytesMax, withRestoreBytes: withRestoreBytesMax },
   };
-  return { budget, historyBytes, sessionsBytes, isSessionsLimitSet: isSet === 1 };
+  return { budget, historyBytes, sessionsBytes, isSessionsLimitSet: isSet === 1, storeBytesMax };
 }
 
 export interface MemberMemoryOptions {
   readonly config: NodeConfig;
   readonly pool: Pick<GossipPool, 'members'>;
-  readonly gossip: Pick<GossipAccess, 'setTag'>;
+  readonly gossip: Pick<GossipAccess, 'setTag' | 'subscribe'>;
   readonly replica: Pick<Replica, 'status' | 'summary' | 'propose' | 'memory' | 'setConditions'>;
   readonly quota: StoreQuota;
   readonly admission: Pick<Admission, 'exemption' | 'update'>;
@@ -115,8 +118,11 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
     if (tag !== ownTag) gossip.setTag(gossipTags.memory, tag);
     ownTag = tag;
   };
-  const learn = (members: readonly string[], clusterId: string | undefined): void => {
-    const peers = pool.members().filter((one) => !isInOtherCluster(one, clusterId));
+  /** @returns the names of the Raft members */
+  const learn = (): string[] => {
+    const { configuration, cluster } = replica.status();
+    const members = configuration.servers.map((server) => server.id);
+    const peers = pool.members().filter((one) => !isInOtherCluster(one, cluster?.id));
     const alive = new Set(peers.filter(({ status }) => status === 'alive').map(({ name }) => name));
     for (const member of peers) {
       const memory = parseMemoryTag(member.name, member.tags.get(gossipTags.memory));
@@ -126,14 +132,20 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
     exempt = peers.filter((one) => one.name !== id && isExempt(one)).map(({ name }) => name);
     for (const name of known.keys())
       if (!members.includes(name) || exempt.includes(name)) known.delete(name);
-    quota.others = [...known.values()]
-      .filter(({ budget }) => budget.member !== id)
-      .map(({ budget }) => (alive.has(budget.member) ? budget : withoutClients(budget)));
+    const others = [...known].filter(([name]) => name !== id);
+    quota.others = others.map(([name, { budget }]) =>
+      alive.has(name) ? budget : withoutClients(budget),
+    );
+    quota.otherSettings = new Map(
+      others
+        .map(([name, { storeBytesMax }]) => [name, storeBytesMax] as const)
+        .filter(([name, bytes]) => bytes > 0 && alive.has(name)),
+    );
+    return members;
   };
   const poll = (): void => {
-    const { configuration, cluster, role } = replica.status();
-    const members = configuration.servers.map((server) => server.id);
-    learn(members, cluster?.id);
+    const members = learn();
+    const { role } = replica.status();
     admission.update(replica, quota);
     advertise();
     const { clusterVersion, limits: active } = replica.summary;
@@ -151,7 +163,13 @@ export function trackMemberMemory(options: MemberMemoryOptions): () => void {
     });
   };
   const timer = new Interval(poll, limits.pollMs).unref();
-  return () => timer.close();
+  // A node that has just started may lead before its first poll.
+  learn();
+  const unsubscribe = gossip.subscribe({ received: learn, ended: () => undefined });
+  return () => {
+    timer.close();
+    unsubscribe();
+  };
 }
 
 function isExempt({ tags }: Member): boolean {

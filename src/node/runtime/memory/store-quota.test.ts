@@ -142,6 +142,44 @@ it('store-bytes-max overrides the memory-based limit, and 0 disables it', () => 
   ]);
 });
 
+describe("with another member's store-bytes-max", () => {
+  function inheriting(size: number, inherited: number, setting?: number): StoreQuota {
+    const quota = quotaOf(held(size), setting);
+    quota.others = [sized('n2', 1000)];
+    quota.otherSettings = new Map([['n2', inherited * MiB]]);
+    return quota;
+  }
+
+  it('a node without the setting keeps its memory-based limits', () => {
+    const quota = inheriting(110, 500);
+    expect(quota.checkGrowth(0)?.hint).toContain('give n1 more memory');
+    expect(quota.ceiling?.storeBytes).toBe(0);
+    expect(quota.checkRestore(held(200))).toBeDefined();
+    expect(inheriting(1, 10).checkGrowth(200 * MiB)?.metadata.reason).toBe('overload');
+  });
+
+  it('a full store raises the alarm, and can still be rearranged', () => {
+    const quota = inheriting(20, 10);
+    expect([quota.isFull, quota.isOverrun]).toEqual([true, false]);
+    expect(storeAlarms({ summary: held(20), quota }, memory)).toMatchObject([
+      { kind: 'store-full', remedy: expect.stringMatching(/raise store-bytes-max on n2$/) },
+    ]);
+  });
+
+  it('a temporary replica ignores its own setting', () => {
+    const quota = inheriting(0, 200, 1);
+    quota.isExempt = true;
+    expect(quota.bytesMax).toBe(200 * MiB);
+  });
+
+  it.each([0, 900])('a higher setting of %i does not apply to restores or the ceiling', (own) => {
+    const quota = inheriting(0, 200, own);
+    expect(quota.ceiling?.storeBytes).toBe(250 * MiB);
+    expect(quota.checkRestore(held(240))).toBeUndefined();
+    expect(quota.checkRestore(held(260))).toBeDefined();
+  });
+});
+
 it.each([
   [120, undefined, false],
   [131, undefined, true],

@@ -41,27 +41,46 @@ interface Smallest extends Pick<StoreQuota, 'own' | 'others'> {
   readonly bytes: number;
 }
 
-/** The store size limit: `store-bytes-max` if set, otherwise the capacity of the member with the least memory. */
+/**
+ * The store size limit: the lowest nonzero `store-bytes-max` of the running members. On a node without the setting, the
+ * capacity of the member with the least memory also applies.
+ */
 export class StoreQuota {
   /** The known budgets of the other members. */
   others: readonly MemberBudget[] = [];
+  /** The nonzero `store-bytes-max` of the other running members, by name. */
+  otherSettings: ReadonlyMap<string, number> = new Map();
   own: MemberBudget;
-  /** Whether only the other members' budgets limit the store (membership/admission.ts). */
+  /** Whether only the other members' budgets and settings limit the store (membership/admission.ts). */
   isExempt = false;
   readonly #store: () => QuotaStore;
-  readonly #setting: number | undefined;
+  readonly #ownSetting: number | undefined;
   #lastSmallest: Smallest | undefined;
 
   /** @param setting the value of `store-bytes-max`: 0 for no limit, or undefined to derive the limit from memory */
   constructor(store: () => QuotaStore, own: MemberBudget, setting: number | undefined) {
     this.#store = store;
     this.own = own;
-    this.#setting = setting;
+    this.#ownSetting = setting;
+  }
+
+  /** Infinite if no member has a nonzero setting. */
+  get #lowestSetting(): number {
+    let lowest = (!this.isExempt && this.#ownSetting) || Number.POSITIVE_INFINITY;
+    for (const bytes of this.otherSettings.values()) lowest = Math.min(lowest, bytes);
+    return lowest;
+  }
+
+  /** The value that replaces the memory-based limit, or undefined. Only a node's own setting can lift that limit. */
+  get #setting(): number | undefined {
+    if (!this.isSet || this.isExempt) return undefined;
+    const lowest = this.#lowestSetting;
+    return Number.isFinite(lowest) ? lowest : 0;
   }
 
   /** The size of keys and values at which the store is full; 0 for no limit. */
   get bytesMax(): number {
-    return this.#setting ?? this.#smallest().bytes;
+    return this.#setting ?? Math.min(this.#lowestSetting, this.#smallest().bytes);
   }
 
   /** The maximum store size that fits in this node's memory, regardless of the configured limit. */
@@ -89,15 +108,21 @@ export class StoreQuota {
 
   /** Whether the store is so far above what fits in memory that it must not even be rearranged. */
   get isOverrun(): boolean {
-    return !this.isSet && this.#store().bytes >= limits.overshoot * this.bytesMax;
+    return !this.isSet && this.#store().bytes >= limits.overshoot * this.#smallest().bytes;
   }
 
   get hasRules(): boolean {
     return Boolean(this.#store().retention?.rules.length);
   }
 
+  /** Whether this node has the setting. */
   get isSet(): boolean {
-    return this.#setting !== undefined;
+    return this.#ownSetting !== undefined;
+  }
+
+  /** Whether `bytesMax` is a member's setting, and not derived from memory. */
+  get isLimitedBySetting(): boolean {
+    return this.#setting !== undefined || this.#lowestSetting <= this.#smallest().bytes;
   }
 
   /**
@@ -123,10 +148,17 @@ export class StoreQuota {
   }
 
   get fix(): string {
-    if (this.isSet) return `${this.shrinkHint}, or raise store-bytes-max on every node`;
+    if (this.isLimitedBySetting) return `${this.shrinkHint}, or ${this.#raiseHint}`;
     const { budget } = this.#smallest();
     const close = this.isLimitedByClients(budget) ? `${closeClientsHint(budget)}, ` : '';
     return `${close}${this.shrinkHint}, or ${addMemoryHint(budget)}; store-bytes-max overrides this limit`;
+  }
+
+  get #raiseHint(): string {
+    const all = [...this.otherSettings, [this.own.member, this.#ownSetting] as const];
+    const names = all.filter(([, bytes]) => bytes === this.#lowestSetting).map(([name]) => name);
+    const isEveryNode = names.length > this.others.length;
+    return `raise store-bytes-max on ${isEveryNode ? 'every node' : names.sort().join(', ')}`;
   }
 
   /** Whether the memory used by the member's connections and watches is what limits the store's growth. */
@@ -143,13 +175,13 @@ export class StoreQuota {
     const { bytesMax } = this;
     if (bytes >= bytesMax) {
       const { budget } = this.#smallest();
-      const isDueToClients = !this.isSet && this.isLimitedByClients(budget);
+      const isDueToClients = !this.isLimitedBySetting && this.isLimitedByClients(budget);
       const cause = isDueToClients ? ` ${formatClientCause(budget)}` : '';
       const message = `the store is full: ${bytes} bytes used, limit is ${bytesMax}${cause}`;
       return storeFullError(message, this.fix);
     }
     if (this.isSet) return undefined;
-    if (bytes + inFlightBytes < limits.overshoot * bytesMax)
+    if (bytes + inFlightBytes < limits.overshoot * this.#smallest().bytes)
       return this.#checkGrowthDuringRestore(inFlightBytes);
     return overloadError("pending writes could exceed the store's size limit", tryLater);
   }
