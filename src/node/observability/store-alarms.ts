@@ -11,8 +11,9 @@ const dropWarning =
   '; deleting keys that have a retention rule may drop the oldest retained versions of deleted keys';
 
 /**
- * Returns an alarm if the store is full or nearly full. Each node checks against `store-bytes-max` and its own memory,
- * so the member with the least capacity raises the alarm first. A node whose memory does not limit the store raises none.
+ * Returns an alarm if the store is full or nearly full. Each node checks against its own limit and memory, so the
+ * member with the lowest setting or the least capacity raises the alarm. A node whose memory does not limit the store
+ * raises none.
  */
 export function storeAlarms(
   {
@@ -22,7 +23,7 @@ export function storeAlarms(
   memory: DetectedMemory,
 ): Alarm[] {
   if (quota.isExempt) return [];
-  const { isLimitedBySetting, bytesMax, ownBytesMax } = quota;
+  const { isSet, hasLowestSetting, bytesMax, ownBytesMax } = quota;
   const usage = `the store holds ${formatBytes(bytes)}`;
   const settingAlarm = {
     message: `${usage}, and store-bytes-max is ${formatBytes(bytesMax)}`,
@@ -35,8 +36,8 @@ export function storeAlarms(
     message: `${usage}, and the node's ${formatBytes(memory.bytes)} of memory supports ${formatBytes(ownBytesMax)}${cause}`,
     remedy: `${close}${quota.shrinkHint}, or ${moreMemoryHint(memory)}`,
   };
-  if (isLimitedBySetting ? quota.isFull : bytes >= ownBytesMax) {
-    const { message, remedy } = isLimitedBySetting ? settingAlarm : memoryAlarm;
+  if (isSet ? hasLowestSetting && quota.isFull : bytes >= ownBytesMax) {
+    const { message, remedy } = isSet ? settingAlarm : memoryAlarm;
     return [
       {
         kind: 'store-full',
@@ -47,6 +48,6 @@ export function storeAlarms(
   }
   if (bytes >= nearlyFullShare * ownBytesMax)
     return [{ kind: 'store-nearly-full', ...memoryAlarm }];
-  const isNear = isLimitedBySetting && bytesMax > 0 && bytes >= nearlyFullShare * bytesMax;
+  const isNear = hasLowestSetting && bytes >= nearlyFullShare * bytesMax;
   return isNear ? [{ kind: 'store-nearly-full', ...settingAlarm }] : [];
 }

@@ -33,7 +33,7 @@ export const nodeFaults: readonly Fault[] = [
       },
       {
         act: ({ client }) => client.set('more', Buffer.alloc(20_000)),
-        load: ({ client }) => Promise.allSettled([client.set('key', 'value'), client.get('key')]),
+        load: ({ client }) => Promise.allSettled([client.set('new', 'value'), client.get('key')]),
         minutes: 12,
         firing: ['MokvStoreNearlyFull', 'MokvStoreFull', 'MokvOperationsFailing'],
       },

@@ -158,12 +158,14 @@ describe("with another member's store-bytes-max", () => {
     expect(inheriting(1, 10).checkGrowth(200 * MiB)?.metadata.reason).toBe('overload');
   });
 
-  it('a full store raises the alarm, and can still be rearranged', () => {
+  it('a full store can still be rearranged, and only that member raises the alarm', () => {
     const quota = inheriting(20, 10);
     expect([quota.isFull, quota.isOverrun]).toEqual([true, false]);
-    expect(storeAlarms({ summary: held(20), quota }, memory)).toMatchObject([
-      { kind: 'store-full', remedy: expect.stringMatching(/raise store-bytes-max on n2$/) },
-    ]);
+    const kindsWith = (setting?: number) =>
+      storeAlarms({ summary: held(20), quota: inheriting(20, 10, setting) }, memory).map(
+        ({ kind }) => kind,
+      );
+    expect([undefined, 0, 15, 10].map(kindsWith)).toEqual([[], [], [], ['store-full']]);
   });
 
   it('a temporary replica ignores its own setting', () => {

@@ -120,8 +120,12 @@ export class StoreQuota {
     return this.#ownSetting !== undefined;
   }
 
+  get hasLowestSetting(): boolean {
+    return this.#ownSetting === this.#lowestSetting;
+  }
+
   /** Whether `bytesMax` is a member's setting, and not derived from memory. */
-  get isLimitedBySetting(): boolean {
+  get #isLimitedBySetting(): boolean {
     return this.#setting !== undefined || this.#lowestSetting <= this.#smallest().bytes;
   }
 
@@ -148,7 +152,7 @@ export class StoreQuota {
   }
 
   get fix(): string {
-    if (this.isLimitedBySetting) return `${this.shrinkHint}, or ${this.#raiseHint}`;
+    if (this.#isLimitedBySetting) return `${this.shrinkHint}, or ${this.#raiseHint}`;
     const { budget } = this.#smallest();
     const close = this.isLimitedByClients(budget) ? `${closeClientsHint(budget)}, ` : '';
     return `${close}${this.shrinkHint}, or ${addMemoryHint(budget)}; store-bytes-max overrides this limit`;
@@ -175,7 +179,7 @@ export class StoreQuota {
     const { bytesMax } = this;
     if (bytes >= bytesMax) {
       const { budget } = this.#smallest();
-      const isDueToClients = !this.isLimitedBySetting && this.isLimitedByClients(budget);
+      const isDueToClients = !this.#isLimitedBySetting && this.isLimitedByClients(budget);
       const cause = isDueToClients ? ` ${formatClientCause(budget)}` : '';
       const message = `the store is full: ${bytes} bytes used, limit is ${bytesMax}${cause}`;
       return storeFullError(message, this.fix);
