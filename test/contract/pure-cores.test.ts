@@ -7,6 +7,7 @@ it.each([
   'node/kv/**/*',
   'node/gossip/core/**/*',
   'node/server/http2/**/*',
+  'node/server/store/gate/*',
   'node/membership/planner',
   'client/scheduler/core/*',
   'client/locks/lease-state',

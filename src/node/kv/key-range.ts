@@ -1,3 +1,4 @@
+import { prefixOfGuard } from '../../shared/guards/guard.ts';
 import { type ByteString, byteStringOfText } from '../../shared/keys/byte-string.ts';
 
 /** The keys in [start, end), in byte order. Without `end`, the range has no upper bound. */
@@ -23,6 +24,11 @@ export function resolveRangeSpec(name: RangeSpec): KeyRange {
 
 export function rangeOfPrefix(prefix: ByteString): KeyRange {
   return { start: prefix, end: afterPrefix(prefix) };
+}
+
+/** The range that holds every key of a guard. */
+export function rangeOfGuard(name: string): KeyRange {
+  return resolveRangeSpec({ prefix: prefixOfGuard(name) });
 }
 
 export function rangeOfKey(key: ByteString): KeyRange {

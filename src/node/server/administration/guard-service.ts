@@ -15,6 +15,7 @@ import {
 } from '../../../shared/guards/guard.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
+import { rangeOfGuard } from '../../kv/key-range.ts';
 import {
   encodedTrustBytes,
   type Trust,
@@ -27,7 +28,7 @@ import { invalid } from '../errors.ts';
 import { type Rpc, unary } from '../grpc/rpc.ts';
 import type { ServedCall } from '../grpc/served-call.ts';
 import { type LocalNode, reachesVersion } from '../local-node.ts';
-import { findInvalidKeys, type InvalidKeys, rangeOfGuard } from '../store/guarded-keys.ts';
+import { findInvalidKeys, type InvalidKeys } from '../store/guarded-keys.ts';
 import type { AccessWriter } from './access-writer.ts';
 
 const limits = {

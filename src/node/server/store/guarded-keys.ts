@@ -1,9 +1,9 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { type Guard, prefixOfGuard } from '../../../shared/guards/guard.ts';
+import type { Guard } from '../../../shared/guards/guard.ts';
 import { GuardIndex } from '../../../shared/guards/guard-index.ts';
 import { compileSchema } from '../../../shared/guards/schema.ts';
 import { bytesOf, textOf } from '../../../shared/keys/byte-string.ts';
-import { type KeyRange, resolveRangeSpec } from '../../kv/key-range.ts';
+import { rangeOfGuard } from '../../kv/key-range.ts';
 import type { Caller } from '../access/caller.ts';
 import type { LocalNode } from '../local-node.ts';
 
@@ -13,11 +13,6 @@ const limits = { failuresMax: 100 } as const;
 export interface InvalidKeys {
   invalidKeys: number;
   readonly failures: { readonly key: string; readonly problem: string }[];
-}
-
-/** The range that holds every key of a guard. */
-export function rangeOfGuard(name: string): KeyRange {
-  return resolveRangeSpec({ prefix: prefixOfGuard(name) });
 }
 
 /**

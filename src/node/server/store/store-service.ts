@@ -141,6 +141,10 @@ export class StoreService {
     return this.#writes.inFlight;
   }
 
+  get writes(): Pick<StoreWrites, 'checkSchemas'> {
+    return this.#writes;
+  }
+
   /** Read barriers, for callers that need an up-to-date node but do not read keys. */
   get reads(): Pick<StoreReads, 'barrier' | 'barrierFor'> {
     return this.#reads;

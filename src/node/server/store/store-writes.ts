@@ -9,7 +9,12 @@ import { type ErrorMetadata, MokvError, withoutStack } from '../../../shared/err
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { sum } from '../../../shared/sum.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
-import type { Command, CommandOutcome, TransactionOperation } from '../../kv/commands/command.ts';
+import type {
+  Command,
+  CommandOutcome,
+  SetWrite,
+  TransactionOperation,
+} from '../../kv/commands/command.ts';
 import { operationsOf } from '../../kv/transaction.ts';
 import { pacing } from '../../runtime/pacer/pacer.ts';
 import type { Caller } from '../access/caller.ts';
@@ -61,6 +66,7 @@ export class StoreWrites {
   readonly #node: LocalNode;
   readonly #limits: ServiceLimits;
   readonly #leases: Pick<LeasePermissions, 'checkAttach'>;
+  readonly #gate: WriteGate;
   readonly #inFlightByUser = new ChurningMap<string, UserWrites>();
   #inFlight = 0;
   /** Bytes that in-flight writes would add to the store, assuming no overwrites. */
@@ -79,9 +85,8 @@ export class StoreWrites {
     this.#node = node;
     this.#limits = serviceLimits;
     this.#leases = leases;
-    node.checkWritesWith(
-      new WriteGate(() => (node.quota.isFull ? node.quota.checkGrowth(0) : undefined)),
-    );
+    this.#gate = new WriteGate(() => (node.quota.isFull ? node.quota.checkGrowth(0) : undefined));
+    node.checkWritesWith(this.#gate);
   }
 
   /** Number of writes waiting to commit. */
@@ -124,6 +129,12 @@ export class StoreWrites {
     };
     const signed = command.user ? command : { user: byteStringOfText(user), ...command };
     this.#node.submit(caller, signed, onDone, sequence);
+  }
+
+  /** For a dry run. @throws INVALID_ARGUMENT if the value fails a schema */
+  checkSchemas(write: SetWrite): void {
+    const verdict = this.#gate.rulesOf(this.#node.summary.subjects.trust).verdictOnSet(write);
+    if (verdict !== 'valid') throw verdict;
   }
 
   /** Call after all writes have completed. */

@@ -7,6 +7,7 @@ import type { mokv } from '../../../../api/gen/messages.js';
 import { keysService } from '../../../../api/services.ts';
 import { notLeaderError } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
+import { noRules } from '../../../../shared/guards/guard.ts';
 import { byteStringOfText } from '../../../../shared/keys/byte-string.ts';
 import { StoreService } from '../../store/store-service.ts';
 
@@ -121,6 +122,14 @@ describe('Import', () => {
     ]);
     expect({ ...response }).toEqual({ written: 1, skipped: 2, revision: 1 });
     expect(server.node.commands).toEqual([]);
+  });
+
+  it('fails a dry run on a value that a schema rejects', async () => {
+    const trust = { guards: [{ ...noRules, name: 'app/1', schema: '{"type":"integer"}' }] };
+    const change = { version: 0, name: '', subject: undefined, loginKey: '', trust };
+    server.node.apply({ type: 'setSubject', ...change });
+    const { code } = await importAll([{ items: [item('app/0'), item('app/1')], dryRun: true }]);
+    expect(code).toBe('INVALID_ARGUMENT');
   });
 
   it('tracks at most 64 MiB of new keys on a dry run', async () => {

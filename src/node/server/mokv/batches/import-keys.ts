@@ -264,11 +264,14 @@ class KeyImport {
   }
 
   async #simulate(batch: readonly SetWrite[]): Promise<void> {
-    const { node, reads } = this.#context.store;
+    const { node, reads, writes } = this.#context.store;
+    const slices = node.pacer.slices('bulk');
     await reads.barrierFor(batch.map(({ key }) => rangeOfKey(key)));
     for (const write of batch) {
       const { key } = write;
+      if (slices.isOver(write.value.length)) await slices.next();
       this.#context.store.admit(this.#call, write);
+      writes.checkSchemas(write);
       const exists =
         node.read(this.#call.caller).get(key) !== undefined || this.#wouldExist.has(key);
       if (this.#ifAbsent && exists) this.#skipped += 1;

@@ -11,10 +11,9 @@ import type {
   TransactionOperation,
   Write,
 } from '../../../kv/commands/command.ts';
-import { intersection, type KeyRange } from '../../../kv/key-range.ts';
+import { intersection, type KeyRange, rangeOfGuard } from '../../../kv/key-range.ts';
 import { operationsOf } from '../../../kv/transaction.ts';
 import type { Trust } from '../../../kv/trust.ts';
-import { rangeOfGuard } from '../guarded-keys.ts';
 
 /** Validation is measured in bytes of values. */
 const limits = {
@@ -87,6 +86,11 @@ export class GuardRules {
     if (guards.length === 0) return 'valid';
     if (this.#workLeft <= 0) return this.#verdicts.get(command) ?? 'later';
     return this.#verdicts.getOrInsertComputed(command, () => this.#validate(command, guards));
+  }
+
+  /** Validates one value outside of a round. */
+  verdictOnSet(write: SetWrite): MokvError | 'valid' {
+    return this.#validate(write, this.#schemaIndex?.find(write.key) ?? []);
   }
 
   #validate({ key, value, increment }: SetWrite, guards: readonly Guard[]): MokvError | 'valid' {

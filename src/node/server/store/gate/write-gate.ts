@@ -12,7 +12,7 @@ import type {
   Write,
 } from '../../../kv/commands/command.ts';
 import type { Store } from '../../../kv/store.ts';
-import { noTrust } from '../../../kv/trust.ts';
+import { noTrust, type Trust } from '../../../kv/trust.ts';
 import {
   isKeyWrite,
   type Proposal,
@@ -61,10 +61,14 @@ export class WriteGate implements WriteCheck {
     this.#checkFull = checkFull;
   }
 
+  rulesOf({ guards }: Trust): GuardRules {
+    if (guards !== this.#rules.guards) this.#rules = new GuardRules(guards, this.#rules);
+    return this.#rules;
+  }
+
   begin(round: Round): RoundCheck {
     const { store, term, lastIndex, clusterVersion } = round;
-    const { guards } = store.subjects.trust;
-    if (guards !== this.#rules.guards) this.#rules = new GuardRules(guards, this.#rules);
+    const rules = this.rulesOf(store.subjects.trust);
     if (this.#latest.size > 0) this.#inFlight.push({ lastIndex, effects: this.#latest });
     this.#latest = new Map();
     this.#inFlight = this.#inFlight.filter(
@@ -76,7 +80,7 @@ export class WriteGate implements WriteCheck {
     const full = error && { error, reserve: this.#reserve ?? new LockReserve() };
     this.#reserve = full?.reserve;
     const inFlight = this.#inFlight.map(({ effects }) => effects);
-    return new GateRound(round, { rules: this.#rules, inFlight, effects: this.#latest, full });
+    return new GateRound(round, { rules, inFlight, effects: this.#latest, full });
   }
 }
 
