@@ -7,6 +7,7 @@ import { messageOf } from '../../src/shared/errors.ts';
 import { buildCheckout, buildReleased } from '../support/processes/released-build.ts';
 import { orUsageError } from '../support/usage-error.ts';
 import { computeCost, formatComparisons, type Round } from './compare/costs.ts';
+import { setGuards } from './compare/guards.ts';
 import { type CompareSettings, parseSettings, usage, workload } from './compare/settings.ts';
 import { LoadGenerator, type SystemLoad } from './load/load-generator.ts';
 import { pinToOneCore } from './load/process-cpu.ts';
@@ -110,6 +111,10 @@ function startBoth(
     const request = { ...workload, program, directory };
     const system = await withContext(`cannot start ${name}`, startMokv(request));
     cleanup.defer(() => stopSystem(system));
+    if (program === own) {
+      await using client = await connect(`127.0.0.1:${system.ports[0]}`, clientFilesIn(directory));
+      await setGuards(client, settings.guards);
+    }
     pinToOneCore(pidsOf(system));
     if (settings.observesClients && program === own)
       cleanup.use(await observeClients(system, directory));

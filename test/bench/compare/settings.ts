@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { type Cell, cells } from '../measure/cells.ts';
 import { parseChoices, parseCount } from '../settings.ts';
+import { guardSetups } from './guards.ts';
 
 export const workload = { nodes: 3, security: 'TLS', valueBytes: 128 } as const;
 
@@ -44,6 +45,7 @@ export interface CompareSettings extends Readonly<typeof full> {
   readonly revision: string;
   readonly loads: readonly Cell[];
   readonly observesClients: boolean;
+  readonly guards: readonly string[];
 }
 
 export const usage = `Usage: npm run bench:compare -- COMMIT [OPTIONS]
@@ -54,6 +56,7 @@ Reports the working tree's server CPU per operation relative to COMMIT, loading 
   --clusters N  clusters per build, one after the other (${full.clusters})
   --rounds N    measured rounds per load and cluster (${full.rounds})
   --clients     keep the Clients view of mokv top open on the working tree's cluster
+  --guards SETS comma-separated guards for the working tree's cluster, out of: ${guardSetups.join(', ')}
   --quick       one short round with few keys, as a smoke test
 `;
 
@@ -63,7 +66,15 @@ export function parseSettings(args: readonly string[]): CompareSettings | undefi
   const flag = { type: 'boolean' } as const;
   const { values, positionals } = parseArgs({
     args: [...args],
-    options: { only: text, clusters: text, rounds: text, clients: flag, quick: flag, help: flag },
+    options: {
+      only: text,
+      clusters: text,
+      rounds: text,
+      guards: text,
+      clients: flag,
+      quick: flag,
+      help: flag,
+    },
     allowPositionals: true,
   });
   if (values.help) return undefined;
@@ -76,6 +87,7 @@ export function parseSettings(args: readonly string[]): CompareSettings | undefi
     ...base,
     revision,
     observesClients: values.clients === true,
+    guards: parseChoices('--guards', values.guards ?? 'none', guardSetups),
     clusters: parseCount('--clusters', values.clusters ?? `${base.clusters}`),
     rounds: parseCount('--rounds', values.rounds ?? `${base.rounds}`),
     loads: names.flatMap((name) => loads.get(name) ?? []),
