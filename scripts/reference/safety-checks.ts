@@ -29,7 +29,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`--no-validate`',
   ],
   'folder-as-key': [
-    '`delete`, `edit`, `copy`, `rename` or `retention purge` takes a folder such as `a/` for a key that does not exist',
+    '`delete`, `edit`, `copy`, `rename`, `guard set` or `retention purge` takes a folder such as `a/` for a key that does not exist',
     '`--` before the key; for `delete`, `--if-exists`',
   ],
   'literal-wildcard': [

@@ -340,6 +340,13 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./commands/token/token.ts'),
   },
   {
+    name: 'guard',
+    summary: 'Manage the quotas, schemas and secrets of keys',
+    group: 'Access',
+    readOnly: ['list'],
+    load: () => import('./commands/guard.ts'),
+  },
+  {
     name: 'acl',
     summary: 'Inspect and manage access rules',
     group: 'Access',

@@ -18,6 +18,7 @@ import { runChild } from '../../supervisor/process/run-child.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { valueDiff } from '../../terminal/value-diff.ts';
 import { findJsonDefect } from '../../terminal/value-lines.ts';
+import { findGuardError } from '../../trees/plan/check-guards.ts';
 import { checkNewKey, folderHint } from '../advice/folder-hint.ts';
 import { offer } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
@@ -25,6 +26,7 @@ import { argument, flag } from '../framework/arguments/flags.ts';
 import { noteFlag } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
 import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
+import { maskerOf, revealFlag } from '../framework/output/masking.ts';
 import {
   formatStderrMessage,
   formatWriteResult,
@@ -37,11 +39,13 @@ import {
 import { writeStyledLines } from '../framework/output/styled-output.ts';
 import { asMokvError } from '../framework/report-error.ts';
 import { canAsk, checkSafety } from '../framework/safety.ts';
+import { withTreeContext } from './shared/trees/tree-context.ts';
 
 const flags = [
   flag('--allow-empty', 'save an emptied value'),
   flag('--no-validate', 'save a JSON or YAML document even if it is no longer valid'),
   noteFlag,
+  revealFlag,
 ];
 
 export const command = defineCommand({
@@ -52,6 +56,7 @@ export const command = defineCommand({
     'If your changes cannot be saved, they are kept in a private file, and its path is printed.',
   arguments: [argument('<key>', 'key to edit or create')],
   flags,
+  traits: { shows: 'listing' },
   schema: ({ z, keySchema, revisionSchema }) =>
     z.object({
       key: keySchema,
@@ -67,7 +72,7 @@ const suggest = (folder: string) => sh`mokv list ${folder}`;
 async function editKey(run: Run<typeof flags>, key: string): Promise<void> {
   const before = await readOriginal(run, key);
   const saved = await withCopy(run, key, before.value, async (path) => {
-    const value = await editValue(run, key, before.value, path);
+    const value = await editValue(run, key, before, path);
     if (Buffer.compare(value, before.value) === 0) return undefined;
     const result = await withClient(run, (client, call) =>
       client.set(key, value, { ...call, condition: before.condition, keepTtl: true }),
@@ -90,7 +95,7 @@ async function editKey(run: Run<typeof flags>, key: string): Promise<void> {
     return printWarning(run, note, hint);
   }
   const { revision, created, value } = saved;
-  await printDiff(run, before, value);
+  await printDiff(run, key, before, value);
   await printResult(run, {
     text: formatWriteResult(revision),
     record: { key, rev: revision, created },
@@ -136,19 +141,26 @@ async function withCopy<Result>(
 async function editValue(
   run: Run<typeof flags>,
   key: string,
-  before: Uint8Array,
+  original: OriginalValue,
   path: string,
 ): Promise<Uint8Array> {
+  const before = original.value;
+  const stored = original.condition.type === 'absent' ? undefined : original;
   for (;;) {
     await editFile(run, path);
     const { bytes } = await readSmallFile(path);
     // Without a terminal, assume that the editor is a script and keep its output byte for byte.
     const value = run.stdin.isTTY ? stripAddedNewline(before, bytes) : bytes;
+    if (Buffer.compare(before, value) === 0) return value;
     const risk = await editRisk(run, key, before, value);
-    if (risk && canAsk(run) && (await offer(run, `${escapeLine(risk.message)}\nEdit again?`))) {
+    const change = { key, before: stored, after: value };
+    const refusal = await withTreeContext(run, (context) => findGuardError(context, [[change]]));
+    const { message } = refusal ?? risk ?? {};
+    if (message && canAsk(run) && (await offer(run, `${escapeLine(message)}\nEdit again?`))) {
       if (isBlank(value)) await writeFile(path, before).catch(rethrowTemporaryError(path));
       continue;
     }
+    if (refusal) throw refusal;
     await checkSafety(run, risk);
     return value;
   }
@@ -162,7 +174,7 @@ async function editRisk(
   before: Uint8Array,
   after: Uint8Array,
 ): Promise<Risk | undefined> {
-  if (isBlank(before) || Buffer.compare(before, after) === 0) return undefined;
+  if (isBlank(before)) return undefined;
   if (isBlank(after)) {
     const message = `this erases the value of ${quoted(key)}`;
     const hint = 'if you mean it, add --allow-empty';
@@ -189,10 +201,16 @@ async function findDefect(
   return yaml && `YAML: ${yaml}`;
 }
 
-async function printDiff(run: Run, before: OriginalValue, after: Uint8Array): Promise<void> {
+async function printDiff(
+  run: Run<typeof flags>,
+  key: string,
+  before: OriginalValue,
+  after: Uint8Array,
+): Promise<void> {
   if (!run.stdout.isTTY || run.options.quiet || isJson(run.options.output)) return;
   const old = before.condition.type === 'absent' ? undefined : before.value;
-  await writeStyledLines(run, valueDiff(old, after));
+  const shown = (await maskerOf(run, 'listing')?.change(key, old, after)) ?? [old, after];
+  await writeStyledLines(run, valueDiff(shown[0], shown[1]));
 }
 
 /** Names the temp file after the key, since editors show the name and choose syntax highlighting by extension. */

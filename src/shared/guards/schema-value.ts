@@ -1,9 +1,10 @@
 import { isUtf8 } from 'node:buffer';
 import { CORE_SCHEMA, loadAll, mergeTag, YAMLException } from 'js-yaml';
-import { parseJson } from '../formats/json.ts';
+import { MokvError } from '../errors.ts';
+import { parseJson, withoutJsonComments } from '../formats/json.ts';
 import { JsonScanner } from '../formats/json-scanner.ts';
 import { positionAt } from '../formats/text.ts';
-import { schemaLimits, ValueProblem } from './schema-work.ts';
+import { schemaLimits, ValueProblem, Work } from './schema-work.ts';
 
 const { valueBytesMax, depthMax, aliasesMax } = schemaLimits;
 
@@ -56,7 +57,7 @@ const yamlOptions = {
 };
 
 /** Uses js-yaml, which is 15 to 50 times as fast as the library that reads files. */
-export function readYaml(text: string): unknown {
+export function readYaml(text: string, syntax = 'YAML'): unknown {
   try {
     const [document = null, ...others] = loadAll(text, yamlOptions);
     if (others.length > 0) throw new ValueProblem('more than one YAML document');
@@ -69,6 +70,19 @@ export function readYaml(text: string): unknown {
     );
     const place = placeOf(text, error.mark?.position ?? 0);
     // biome-ignore lint/style/useErrorCause: the parser's error quotes the value.
-    throw new ValueProblem(`not valid YAML ${place}${reason ? `: ${reason[0]}` : ''}`);
+    throw new ValueProblem(`not valid ${syntax} ${place}${reason ? `: ${reason[0]}` : ''}`);
+  }
+}
+
+/** Reads a schema in JSON or YAML. */
+export function parseSchemaFile(text: string): unknown {
+  try {
+    const schema = readYaml(withoutJsonComments(text), 'JSON or YAML');
+    // Sending the schema as JSON would expand its aliases without a limit, and turn .inf into null.
+    new Work().copy(schema);
+    return schema;
+  } catch (error) {
+    if (!(error instanceof ValueProblem)) throw error;
+    throw new MokvError('USAGE', `invalid schema: ${error.message}`, { cause: error });
   }
 }

@@ -32,8 +32,24 @@ export class Work {
     );
   }
 
-  /** Charges for reading an array or object of a value. */
-  readonly reads: ProxyHandler<object> = {
+  /** Copies a value, which expands YAML aliases, so that reading its arrays and objects counts as work. */
+  copy(value: unknown, checkRounded?: (number: number) => void, depth = 0): unknown {
+    if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) {
+      if (!Number.isFinite(value)) throw new ValueProblem('a number is not finite as a double');
+      checkRounded?.(value);
+    }
+    this.spend(typeof value === 'object' ? 4 : 0.5);
+    if (typeof value !== 'object' || value === null) return value;
+    if (depth >= schemaLimits.depthMax)
+      throw new ValueProblem(`more than ${schemaLimits.depthMax} levels of nesting`);
+    const copy = (member: unknown): unknown => this.copy(member, checkRounded, depth + 1);
+    const members = Array.isArray(value)
+      ? value.map(copy)
+      : Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
+    return new Proxy(members, this.#reads);
+  }
+
+  readonly #reads: ProxyHandler<object> = {
     get: (target, name) => {
       const member: unknown = Reflect.get(target, name);
       if (typeof member === 'string') this.textLength = member.length;

@@ -70,7 +70,11 @@ class Rules {
     const work = this.#work;
     work.steps = 0;
     work.textLength = typeof parsed === 'string' ? parsed.length : 0;
-    const value = this.#metered(parsed, 0);
+    const value = work.copy(parsed, (number) => {
+      // Rounding keeps the order of numbers, so it changes only a comparison that ends in a tie.
+      if (this.#literals.has(number) || this.#literals.has('multipleOf'))
+        throw new ValueProblem('a number beyond 2^53 cannot be checked exactly by this schema');
+    });
     const { steps } = work;
     if (this.#evaluator.is(value)) return undefined;
     work.steps = steps;
@@ -85,27 +89,6 @@ class Rules {
     const isChoice = first.keyword.endsWith('Of') && depthOf(deepest) > depthOf(first);
     const problem = this.#describe(isChoice ? deepest : first, value);
     return isChoice ? `${problem}, in an alternative of "${first.keyword}"` : problem;
-  }
-
-  /** Copies a value, which expands YAML aliases, so that reading it counts as work. */
-  #metered(value: unknown, depth: number): unknown {
-    if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) {
-      if (!Number.isFinite(value)) throw new ValueProblem('a number is not finite as a double');
-      // Rounding keeps the order of numbers, so it changes only a comparison that ends in a tie.
-      if (this.#literals.has(value) || this.#literals.has('multipleOf'))
-        throw new ValueProblem(
-          'a number beyond 2^53 cannot be checked exactly against this schema',
-        );
-    }
-    this.#work.spend(typeof value === 'object' ? 4 : 0.5);
-    if (typeof value !== 'object' || value === null) return value;
-    if (depth >= schemaLimits.depthMax)
-      throw new ValueProblem(`more than ${schemaLimits.depthMax} levels of nesting`);
-    const copy = (member: unknown): unknown => this.#metered(member, depth + 1);
-    const members = Array.isArray(value)
-      ? value.map(copy)
-      : Object.fromEntries(Object.entries(value).map(([name, member]) => [name, copy(member)]));
-    return new Proxy(members, this.#work.reads);
   }
 
   /** A property name that is not in the schema is content, and is shown as `*`. */

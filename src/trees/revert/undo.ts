@@ -4,6 +4,7 @@ import type { Item } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure, wrapError } from '../../shared/failures.ts';
 import { baseRevisionOf } from '../../shared/keys/changeset.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
 import { count } from '../../shared/text/quantity.ts';
 import type { TreeContext } from '../context.ts';
 import { isPermanent, readItems } from '../read-items.ts';
@@ -212,10 +213,31 @@ async function noChangeError(
 ): Promise<MokvError> {
   if (revision) await checkHistoryAvailable(context, scope, revision, revision);
   const message = `no revertible change found for ${describeScope(scope)}${revision ? ` at revision ${revision}` : ''}`;
+  const lost = revision ? undefined : await explainLostHistory(context, scope, message);
+  if (lost) return lost;
   const hint = scope.key?.endsWith('/')
     ? `to revert all keys under this prefix: ${context.suggest('revert', { range: { prefix: scope.key } })}`
     : `to see the available history: ${context.suggest('history', scope)}`;
   return new MokvError('NOT_FOUND', message, { hint });
+}
+
+/** All keys share the history, so unless a rule retains a change, writes to other keys push it out. */
+async function explainLostHistory(
+  context: RevertContext,
+  { key, range }: Scope,
+  message: string,
+): Promise<MokvError | undefined> {
+  const log = new RevisionLog(context, range);
+  await log.first();
+  if (log.completeFrom <= 1) return undefined;
+  const name = key ?? range.prefix ?? '';
+  const rules = await orFailure(context.client.retention.list(context.call));
+  const why = `changes before revision ${log.completeFrom} have been compacted`;
+  if (rules instanceof MokvError || rules.some(({ prefix }) => name.startsWith(prefix)))
+    return new MokvError('NOT_FOUND', `${message}: ${why}`);
+  return new MokvError('NOT_FOUND', `${message}: ${why}, and no retention rule covers it`, {
+    hint: advice`writes to any key push older changes out of the history; to keep future ones: ${sh`mokv retention set ${name} --versions 10`}`,
+  });
 }
 
 /**

@@ -179,6 +179,7 @@ it('--sample adds keys, authors, leases and traffic, and stops silently without 
   expect(authors).toMatchObject([{ user: 'deploy' }, { user: 'oncall' }, { user: 'deploy' }]);
   expect(await run('count locks/db-migration/')).toBe('2\n');
   expect(await run('count services/')).toBe('3\n');
+  expect(await run('guard list -o name')).toMatch(/^(config\/.*\n){3}\*/);
   const { rev } = JSON.parse(await run('set rates/eur mine -j'));
   await until('traffic from each service', async () => {
     const clients = await run('top --once --view clients');

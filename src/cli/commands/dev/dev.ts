@@ -57,7 +57,7 @@ interface RunningCluster {
 const flags = [
   flag('--top', 'open the dashboard, where you can kill and restart nodes').conflicts('repl'),
   flag('--repl', 'open the REPL'),
-  flag('--sample', 'add sample keys, history, users, a lock and light traffic'),
+  flag('--sample', 'add sample keys, history, users, guards, a lock and light traffic'),
   flag('--nodes <count>', 'number of nodes, 1 to 7 (default: 3)', numberUpTo(limits.nodesMax)),
   flag('--port <port>', 'base port; each node gets ten ports (defaults to free ports)', parsePort),
   flag('--keep <directory>', 'keep the data in this directory and reuse it on the next run'),

@@ -1,4 +1,4 @@
-/** The users and configuration history that `mokv dev --sample` creates. */
+/** The users, guards and configuration history that `mokv dev --sample` creates. */
 
 /** The key prefixes that each user may read and write. */
 export const sampleUsers = {
@@ -10,6 +10,13 @@ export const sampleUsers = {
 } as const;
 
 export type SampleUser = keyof typeof sampleUsers;
+
+/** One guard of each kind. */
+export const sampleGuards = {
+  'config/': { quotaBytes: 64 * 1024 },
+  'config/*/db/pool-size': { schema: { type: 'integer', minimum: 1, maximum: 100 } },
+  'config/*/db/url': { secret: true },
+} as const;
 
 const json = (value: object): string => JSON.stringify(value);
 

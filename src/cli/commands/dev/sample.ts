@@ -11,7 +11,7 @@ import { race } from '../../../shared/async/abort.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, orFailure } from '../../../shared/failures.ts';
 import { rootFilesIn } from '../shared/nodes/root-files.ts';
-import { type SampleUser, sampleHistory, sampleUsers } from './sample-data.ts';
+import { type SampleUser, sampleGuards, sampleHistory, sampleUsers } from './sample-data.ts';
 
 /** Leases outlast a failover and the cached key is rarely rewritten, so that the traffic adds few changes. */
 const limits = { leaseMs: 30_000, cacheMs: 30 * 60_000, retryMs: 2000, startMs: 30_000 } as const;
@@ -57,6 +57,7 @@ export class Sample {
     const isNew = !(await isPresent(marker));
     if (isNew) {
       await addUsers(root, this.#directory);
+      for (const [name, rules] of Object.entries(sampleGuards)) await root.guards.set(name, rules);
       const text = "'mokv dev --sample' has added its data to this cluster.\n";
       await writeNewFile({ path: marker, text, access: 'public', ifPresent: 'replace' });
     }

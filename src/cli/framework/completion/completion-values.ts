@@ -74,6 +74,12 @@ export async function completeValue(
     case 'role':
     case 'token-id':
       return queryCluster(context, given, (client, call) => accessNames(client, call, name));
+    case 'guard':
+      return queryCluster(context, given, async ({ guards }, call) => {
+        const root = context.folder?.prefix ? '~/' : '';
+        const names = (await guards.list(call)).map((guard) => guard.name).filter(isPlainWord);
+        return toCompletion(names.map((one) => root + one));
+      });
     case 'context':
       return toCompletion(await contextNames(context));
     case 'command':

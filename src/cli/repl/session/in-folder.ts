@@ -22,6 +22,7 @@ const kinds: Readonly<Record<string, Kind>> = {
   election: 'prefix',
   lock: 'prefix',
   pattern: 'pattern',
+  guard: 'pattern',
   tree: 'tree',
 };
 

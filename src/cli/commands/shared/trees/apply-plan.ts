@@ -1,5 +1,6 @@
 import { limits } from '../../../../shared/keys/size-limits.ts';
 import { count, formatBytes } from '../../../../shared/text/quantity.ts';
+import { findGuardError } from '../../../../trees/plan/check-guards.ts';
 import { type Plan, type PlannedChange, splitPlan } from '../../../../trees/plan/plan.ts';
 import { writeParts } from '../../../../trees/plan/write-plan.ts';
 import { confirm, confirmFlags } from '../../../framework/arguments/confirm.ts';
@@ -64,6 +65,10 @@ export async function applyPlan(
   await explain?.();
   const main = { run, changes: plan.changes, ...options };
   const { steps, revisions } = await planRevisions(run, afterwards ? [main, afterwards] : [main]);
+  for (const step of steps) {
+    const error = await withTreeContext(step.run, (context) => findGuardError(context, step.parts));
+    if (error) throw error;
+  }
   // Ask only once, and not at all if there is nothing to write.
   const needsQuestion = steps.length > 0 && steps.every((step) => step.question === undefined);
   await (needsQuestion ? checkSafety : warnOrRefuse)(run, ...(plan.risks ?? []));

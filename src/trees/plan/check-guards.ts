@@ -1,0 +1,89 @@
+import type { ListedGuard } from '../../client/keys/guard-client.ts';
+import type { NamedKey } from '../../client/kv-api.ts';
+import { MokvError } from '../../shared/errors.ts';
+import { orFailure, wrapError } from '../../shared/failures.ts';
+import { GuardIndex } from '../../shared/guards/guard-index.ts';
+import type { Validator } from '../../shared/guards/schema.ts';
+import { advice, sh } from '../../shared/text/hint.ts';
+import { formatBytes } from '../../shared/text/quantity.ts';
+import { quoted } from '../../shared/text/quoted.ts';
+import type { TreeContext } from '../context.ts';
+
+const limits = { failuresMax: 100 } as const;
+
+type Change = NamedKey & {
+  readonly before?: { readonly value: Uint8Array } | undefined;
+  readonly after?: Uint8Array;
+};
+
+/**
+ * Returns the error that the cluster's guards would give one of these transactions, so that none of them is written. The
+ * leader still checks each one.
+ */
+export async function findGuardError(
+  { client, call, reporter }: TreeContext,
+  parts: readonly (readonly Change[])[],
+): Promise<MokvError | undefined> {
+  const writes = parts.flat().filter(({ after }) => after !== undefined);
+  if (writes.length === 0) return undefined;
+  const guards = await orFailure(client.guards.list(call), ['UNIMPLEMENTED', 'PERMISSION_DENIED']);
+  if (guards instanceof MokvError) return undefined;
+  const [first, ...others] = await findSchemaErrors(guards, writes);
+  if (first === undefined || others.length === 0) return first ?? findQuotaError(guards, parts);
+  const listed = [first, ...others].slice(0, limits.failuresMax);
+  for (const { message } of listed) await reporter.note(message);
+  const message = `${others.length + 1} values do not match their schemas; ${first.message}`;
+  return wrapError(first, { message });
+}
+
+async function findSchemaErrors(
+  guards: readonly ListedGuard[],
+  writes: readonly Change[],
+): Promise<MokvError[]> {
+  const index = new GuardIndex(guards.filter(({ schema }) => schema !== ''));
+  const guarded = writes.filter(({ key }) => index.find(key).length > 0);
+  if (guarded.length === 0) return [];
+  const { compileSchema, schemaError } = await import('../../shared/guards/schema.ts');
+  const validators = new Map<ListedGuard, Validator>();
+  const errors: MokvError[] = [];
+  for (const { key, after = new Uint8Array() } of guarded) {
+    for (const guard of index.find(key)) {
+      const problem = validators.getOrInsertComputed(guard, compileSchema)(after);
+      if (problem === undefined) continue;
+      // Only the number of the later ones is used.
+      errors.push(errors[limits.failuresMax] ?? schemaError(guard.name, key, problem));
+      break;
+    }
+  }
+  return errors;
+}
+
+/** Each transaction must fit, and deletions may come last. */
+function findQuotaError(
+  guards: readonly ListedGuard[],
+  parts: readonly (readonly Change[])[],
+): MokvError | undefined {
+  const index = new GuardIndex(guards.filter(({ quotaBytes }) => quotaBytes > 0));
+  const growth = new Map<ListedGuard, number>();
+  const peaks = new Map<ListedGuard, number>();
+  for (const part of parts) {
+    const earlier = new Map(growth);
+    for (const { key, rawKey, before, after } of part) {
+      const sizeOf = (value: Uint8Array | undefined): number =>
+        value ? Buffer.byteLength(rawKey ?? key) + value.length : 0;
+      for (const guard of index.find(key))
+        growth.set(guard, (growth.get(guard) ?? 0) + sizeOf(after) - sizeOf(before?.value));
+    }
+    for (const [guard, bytes] of growth)
+      if (bytes > (earlier.get(guard) ?? 0))
+        peaks.set(guard, Math.max(bytes, peaks.get(guard) ?? bytes));
+  }
+  const exceeded = [...peaks].find(([guard, bytes]) => guard.usedBytes + bytes > guard.quotaBytes);
+  if (exceeded === undefined) return undefined;
+  const [{ name, usedBytes, quotaBytes }, bytes] = exceeded;
+  const message = `the change would exceed the quota of ${quoted(name)}: ${formatBytes(usedBytes)} used, ${formatBytes(usedBytes + bytes)} needed, quota is ${formatBytes(quotaBytes)}`;
+  return new MokvError('RESOURCE_EXHAUSTED', message, {
+    hint: advice`nothing was written; delete keys (${sh`mokv du ${name}`} shows the largest folders), or ask an administrator to raise the quota`,
+    metadata: { reason: 'quota' },
+  });
+}
