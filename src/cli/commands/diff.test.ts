@@ -29,3 +29,12 @@ it.each([
     `~ k${shown}\n0 to create, 1 to update, 0 to delete, 0 unchanged\n`,
   ]);
 });
+
+it('masks with the built-in guards if the server has no guards', async () => {
+  cluster.setKeys({ 'db/password': 'old' });
+  const { exit, stdout } = await cluster.run('diff -', { stdin: '{"db": {"password": "new"}}' });
+  expect([exit, Buffer.from(stdout, 'latin1').toString()]).toEqual([
+    4,
+    '~ db/password\t•••• -> •••• (changed)\n0 to create, 1 to update, 0 to delete, 0 unchanged\n',
+  ]);
+});

@@ -1,6 +1,3 @@
-import type { CallOptions } from '../../../client/kv-api.ts';
-import type { KvClient } from '../../../client/kv-client.ts';
-import { Secrets } from '../../../shared/guards/secrets.ts';
 import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { LocalRun } from '../command-context.ts';
 import type { Display } from '../traits.ts';
@@ -10,27 +7,15 @@ import { isJson, printNote } from './output.ts';
 export const revealFlag = flag('--reveal', 'show secrets instead of masking them').helpGroup(
   'Output:',
 );
-export type RevealOptions = Partial<OptionsOf<typeof revealFlag>>;
 
-type MaskedRun = LocalRun<RevealOptions & { base64?: unknown; hex?: unknown }>;
+type MaskedRun = LocalRun<
+  Partial<OptionsOf<typeof revealFlag>> & { base64?: unknown; hex?: unknown }
+>;
 
 function isMasked({ options, stdout }: MaskedRun, display: Display): boolean {
   if (options.reveal || isJson(options.output)) return false;
   const isExact = options.output === 'raw' || options.base64 || options.hex;
   return display === 'diff' || (stdout.isTTY === true && !isExact);
-}
-
-/**
- * Returns what to mask in the command's output, without a request if it is not masked. It never rejects, so start it
- * before the read and await it afterward.
- */
-export async function fetchSecrets(
-  run: MaskedRun,
-  client: KvClient,
-  call: CallOptions,
-  display: Display,
-): Promise<Secrets> {
-  return isMasked(run, display) ? client.guards.secrets(call) : Secrets.revealed;
 }
 
 /** Returns undefined if the output is exact. A command without the `shows` trait gets only the built-in guards. */

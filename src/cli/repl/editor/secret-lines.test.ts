@@ -15,6 +15,7 @@ let path: string;
 
 beforeAll(async () => {
   await node.kv.guards.set('shop/*/dsn', { secret: true });
+  await node.kv.guards.set('pay/pin', { secret: true });
   await node.kv.set('shop/eu/dsn', 'hidden');
 });
 
@@ -46,6 +47,7 @@ it.each([
   ['set dsn x', 'shop/eu/'],
   ['set ../eu/dsn x', 'shop/us/'],
   ['set a x', 'secrets/'],
+  ['set pay/pin x', 'pay/'],
   ['cd shop; cd eu; cd ~; cd -; set dsn x', ''],
   ['mset a 1 shop/eu/dsn x', ''],
   ['kv put shop/eu/dsn x', ''],

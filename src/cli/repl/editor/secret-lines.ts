@@ -1,6 +1,6 @@
 import { ignoreMokvError } from '../../../shared/errors.ts';
 import { Secrets } from '../../../shared/guards/secrets.ts';
-import { asFolder, resolvePath } from '../../../terminal/key-path.ts';
+import { asFolder, looksLikeFullKey, resolvePath } from '../../../terminal/key-path.ts';
 import { trySplitTyped, withoutRepeat, wordsOf } from '../../../terminal/shell-words.ts';
 import { commandIndex, sharedFlags } from '../../framework/arguments/command-name.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
@@ -56,6 +56,8 @@ function writtenKeys(place: Place, commands: readonly (readonly string[])[]): st
     const entry = findCommand(place, name.toLowerCase());
     if (name.startsWith('.') || (entry !== undefined && !entry.takesValue)) return [];
     const assigned = rest.flatMap((word) => /^([^-=][^=]*)=/.exec(word)?.[1] ?? []);
-    return [...rest.slice(0, -1), ...assigned].map((path) => resolvePath(prefix, path));
+    const paths = [...rest.slice(0, -1), ...assigned];
+    const fullKeys = paths.filter((path) => looksLikeFullKey(prefix, path));
+    return [...paths.map((path) => resolvePath(prefix, path)), ...fullKeys];
   });
 }
