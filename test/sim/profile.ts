@@ -72,6 +72,8 @@ interface SessionProfile {
   readonly bulk: number;
   /** Clients that fill watch queues and compact the history. */
   readonly history: number;
+  /** Clients that write to guarded keys, while another one changes the guards. */
+  readonly guarded: number;
 }
 
 export function profileOf(seed: number, minutes: number): Profile {
@@ -80,7 +82,7 @@ export function profileOf(seed: number, minutes: number): Profile {
   const latencyMeanMs = rng.chance(0.3) ? rng.magnitude(1, 30) : 0.5;
   const singleCommands = rng.chance(0.15);
   const preVote = createRng(seed, 'preVote').chance(0.9);
-  const sessions = sessionsOf(createRng(seed, 'sessions'), singleCommands);
+  const sessions = sessionsOf(seed, singleCommands);
   const profile: Profile = {
     seed,
     voters: rng.pick([1, 2, 3, 3, 3, 3, 4, 5, 5, 5]),
@@ -125,7 +127,7 @@ export function foundingProfileOf(profile: Profile): Profile | undefined {
     removeDeadAfterMs: undefined,
     clusterVersion: clusterVersions.current,
     workload: { ...profile.workload, clients: 2, thinkMeanMs: 200 },
-    sessions: { retrying: 0, expiring: false, staleReaders: 0, watchers: 0, bulk: 0, history: 0 },
+    sessions: { retrying: 0, expiring: false, staleReaders: 0, watchers: 0, bulk: 0, history: 0, guarded: 0 },
   };
 }
 
@@ -226,7 +228,8 @@ function workloadOf(rng: Rng): WorkloadProfile {
 }
 
 /** Picks the specialized clients. Some are disabled with mökv nodes, which support neither request IDs nor TTLs. */
-function sessionsOf(rng: Rng, singleCommands: boolean): SessionProfile {
+function sessionsOf(seed: number, singleCommands: boolean): SessionProfile {
+  const rng = createRng(seed, 'sessions');
   const retrying = rng.chance(0.4) ? rng.integer(1, 2) : 0;
   const expiring = rng.chance(0.4);
   const staleReaders = rng.chance(0.3) ? rng.integer(1, 2) : 0;
@@ -235,8 +238,9 @@ function sessionsOf(rng: Rng, singleCommands: boolean): SessionProfile {
   // Always pair a bulk client with watchers, since nothing else produces large revisions.
   const watchers = Math.max(drawn, 3 * bulk);
   const history = watchers > 0 && rng.chance(0.5) ? 1 : 0;
-  const sessions = { retrying, expiring, staleReaders, watchers, bulk, history };
-  return singleCommands ? { ...sessions, retrying: 0, bulk: 0, history: 0 } : sessions;
+  const guarded = createRng(seed, 'guards').pick([0, 0, 0, 0, 2, 3]);
+  const sessions = { retrying, expiring, staleReaders, watchers, bulk, history, guarded };
+  return singleCommands ? { ...sessions, retrying: 0, bulk: 0, history: 0, guarded: 0 } : sessions;
 }
 
 /**

@@ -9,6 +9,7 @@ import { Violation } from './checkers/violation.ts';
 import { BulkClient } from './clients/bulk-client.ts';
 import { ChangeWatcher } from './clients/change-watcher.ts';
 import { Client, type ClientOptions } from './clients/client.ts';
+import { GuardedClient } from './clients/guarded-client.ts';
 import { HistoryClient } from './clients/history-client.ts';
 import { RetryingClient } from './clients/retrying-client.ts';
 import { StaleReader } from './clients/stale-reader.ts';
@@ -180,12 +181,13 @@ class Simulation {
     this.#clients = this.#clientsOf('client', profile.workload.clients).map(
       (options) => new Client(options),
     );
-    const { retrying, staleReaders, watchers, bulk, history } = profile.sessions;
+    const { retrying, staleReaders, watchers, bulk, history, guarded } = profile.sessions;
     this.#sessions = [
       ...this.#clientsOf('retrying client', retrying).map((options) => new RetryingClient(options)),
       ...this.#clientsOf('stale reader', staleReaders).map((options) => new StaleReader(options)),
       ...this.#clientsOf('bulk client', bulk).map((options) => new BulkClient(options)),
       ...this.#clientsOf('history client', history).map((options) => new HistoryClient(options)),
+      ...this.#clientsOf('guarded client', guarded).map((options) => new GuardedClient(options)),
     ];
     for (const options of this.#clientsOf('watcher', watchers)) new ChangeWatcher(options).start();
     if (watchers > 0) watch.lags.start();

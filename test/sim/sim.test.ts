@@ -12,6 +12,9 @@ describe('the simulator', () => {
     const seeds = isLongRun ? [1, 2, 3, 4, 5] : [1, 2];
     const { results, ...found } = await runInSubprocess([...seeds, 2]);
     expect(found).toMatchObject({ problems: [], seedsWithoutWrites: [] });
+    expect([...found.marks.counts.keys()]).toEqual(
+      expect.arrayContaining(['guardRefusedForInFlight', 'guardedWriteAwaitedGuards']),
+    );
     expect(results.at(-1)).toEqual(results[1]);
     expect(new Set(results.map(({ hash }) => hash)).size).toBe(seeds.length);
   });

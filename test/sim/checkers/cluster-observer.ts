@@ -29,12 +29,14 @@ const limits = {
 
 /** Observes the whole cluster and feeds the checkers: invariants I1 to I12, I18, I20 to I22 and I32. */
 export class ClusterObserver implements Observer {
-  readonly committedLog = new CommittedLog();
+  readonly committedLog = new CommittedLog((name) => this.#hit(name));
   readonly elections = new Elections();
   readonly commits: Commits;
   readonly lags: Lags;
   /** The highest index whose effect a client has seen. */
   acknowledgedIndex = 0;
+  /** Called while a process becomes the leader. */
+  readonly electionListeners: ((process: RunningProcess) => void)[] = [];
   /** Each node's durable state. Lost disks are kept, since their acknowledged entries counted toward commits. */
   readonly #disks = new Map<string, LogView>();
   /** Each dead node's disk including its in-flight write. The next start reveals whether that write survived. */
@@ -399,6 +401,7 @@ export class ClusterObserver implements Observer {
     const hasVoted = hardState.term === term && hardState.votedFor === node;
     check(hasVoted, 'I8', () => `${node} became leader in term ${term} before persisting its vote`);
     this.elections.won(node, term, configuration);
+    for (const listener of this.electionListeners) listener(process);
   }
 
   /** Inspects the disk directly, since after a leadership transfer the event's cause is the new term. */

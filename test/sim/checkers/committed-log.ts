@@ -16,6 +16,8 @@ import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import { checkBackup, PastModel } from '../../support/kv/past-model.ts';
 import { unrecordedPrefix } from '../history.ts';
 import { ExactlyOnceChecker } from './exactly-once.ts';
+import { GuardChecker } from './guards.ts';
+import type { MarkName } from '../marks.ts';
 import { KeyMap } from './key-map.ts';
 import type { Mutation } from './replayed-history.ts';
 import { StateHistory } from './state-history.ts';
@@ -39,6 +41,7 @@ export class CommittedLog {
   readonly mutations: Mutation[] = [];
   readonly history = new StateHistory();
   readonly requests = new ExactlyOnceChecker();
+  readonly guards: GuardChecker;
   readonly #entries: Entry[] = [];
   readonly #digests: Digest[] = [{ appliedHash: emptyHash, content: 0 }];
   readonly #store = new Store();
@@ -51,6 +54,10 @@ export class CommittedLog {
     [];
 
   #backupIndex = 0;
+
+  constructor(hit: (name: MarkName) => void = () => {}) {
+    this.guards = new GuardChecker(hit);
+  }
 
   get lastIndex(): number {
     return this.#entries.length;
@@ -193,6 +200,7 @@ export class CommittedLog {
     if (commands.some((command) => command.type !== 'rejected' && command.request !== undefined)) {
       this.requests.applied(entry, { commands, outcomes, changes });
     }
+    this.guards.applied(entry.index, commands, applied);
     return { appliedHash: extendHash(before.appliedHash, entry.index, entry.data), content };
   }
 }

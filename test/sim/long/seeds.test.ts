@@ -23,6 +23,7 @@ const expectedMarks: MarkName[] = [
   'trialReplacedLeader',
   'trialOfEquallySlowDisks',
   ...markNames.filter((name) => name.startsWith('watch')),
+  ...markNames.filter((name) => name.startsWith('guard') && name !== 'guardedWriteRestoredExpired'),
 ];
 
 describe('the simulator', () => {

@@ -1,3 +1,5 @@
+import type { Round, RoundCheck } from '../../../src/node/kv/write-check.ts';
+import { WriteGate } from '../../../src/node/server/store/gate/write-gate.ts';
 import type { Admission } from '../../../src/node/membership/admission.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
 import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
@@ -116,6 +118,7 @@ export class SimProcess implements RunningProcess {
         changed: (changes) => this.#system.enter(() => listener.changed(changes)),
         restored: () => this.#system.enter(() => listener.restored()),
       });
+    node.checkWritesWith(new ObservedGate(world));
     this.node = node;
     this.watchHub = new ObservedHub(node, 2 ** 29);
     this.#readiness = new Readiness(node);
@@ -315,6 +318,22 @@ class AwaitedReplica extends Replica {
       this.#world.scheduler.expectMicrotasks();
       done(...result);
     };
+  }
+}
+
+/** The production write gate, with a coverage mark. The simulated store is never full. */
+class ObservedGate extends WriteGate {
+  readonly #world: World;
+
+  constructor(world: World) {
+    super(() => undefined);
+    this.#world = world;
+  }
+
+  override begin(round: Round): RoundCheck {
+    const check = super.begin(round);
+    if (check.mustWait !== undefined) this.#world.marks.hit('guardedWriteAwaitedValidation');
+    return check;
   }
 }
 

@@ -1,5 +1,6 @@
 import { directoryMutants } from './directory-mutants.ts';
 import { foundingMutants } from './founding-mutants.ts';
+import { guardMutants } from './guard-mutants.ts';
 import { historyMutants } from './history-mutants.ts';
 import { membershipMutants } from './membership-mutants.ts';
 import { type Mutant, one } from './mutant.ts';
@@ -373,4 +374,5 @@ export const mutants: readonly Mutant[] = [
   ...watchMutants,
   ...historyMutants,
   ...foundingMutants,
+  ...guardMutants,
 ];
