@@ -7,13 +7,14 @@ import { until } from '../support/poll.ts';
 import { KeyCluster } from '../support/processes/key-cluster.ts';
 import { KeyLoad } from '../support/processes/key-load.ts';
 import { currentProgram, NodeProcess } from '../support/processes/mokv-process.ts';
-import { untilVoters } from '../support/processes/node-clusters.ts';
+import { connectAsRoot, untilVoters } from '../support/processes/node-clusters.ts';
 import {
   hasReleased,
   newestRelease,
   releasedProgram,
   versionOf,
 } from '../support/processes/released-build.ts';
+import { createGuards, expectGuards, expectOnlyBuiltInGuards } from '../support/released/guards.ts';
 import { connectWithAccess, ManagedCluster } from '../support/released/managed-cluster.ts';
 import { seededRandom, testSeed } from '../support/seeded-random.ts';
 
@@ -32,6 +33,7 @@ describe.runIf(hasReleased(newestRelease, 'the rollback tests'))(
 
     it('three nodes go back under load', () => rollBackThree(release), timeoutMs);
     it('one node goes back', () => rollBackOne(release), timeoutMs);
+    it('guards need the hold to be removed', () => holdBackGuards(release), timeoutMs);
     it('a managed cluster goes back', () => rollBackManaged(release), timeoutMs);
   },
 );
@@ -137,6 +139,40 @@ async function rollBackOne({ version, program }: Release): Promise<void> {
     .poll(() => statusOf(node))
     .toMatchObject({ cluster: { version: clusterVersions.current }, hold: null });
   expect(await writeTyped()).toBe('string');
+}
+
+async function holdBackGuards({ program }: Release): Promise<void> {
+  const root = await mkdtemp(join(tmpdir(), 'mokv-rollback-'));
+  const create = async (): Promise<NodeProcess> =>
+    NodeProcess.create(await mkdtemp(join(root, 'home-')), ['--node-name', 'n1']);
+  const [source, held] = [await create(), await create()];
+  onTestFinished(async () => {
+    await Promise.all([source, held].map((node) => node.end('SIGKILL')));
+    await rm(root, { recursive: true });
+  });
+  held.program = program;
+  await Promise.all([source.start(), held.start()]);
+  const backup = join(root, 'guards.snap');
+  await using ofSource = await connectAsRoot(source);
+  await createGuards(ofSource);
+  await succeed(source, `snapshot save ${backup}`);
+  await succeed(held, 'set before 1');
+  await restart(held, currentProgram, hold);
+
+  await using client = await connectAsRoot(held);
+  await expectOnlyBuiltInGuards(client);
+  await expect(createGuards(client)).rejects.toMatchObject({
+    code: 'UNIMPLEMENTED',
+    message: expect.stringMatching(/guards.*hold-version/),
+  });
+  const { code, stderr } = await held.run(['snapshot', 'restore', backup, '-y']);
+  expect(code).not.toBe(0);
+  expect(stderr).toMatch(/this backup's guards.*hold-version/s);
+  expect(await succeed(held, 'get before')).toBe('1');
+
+  await restart(held, currentProgram);
+  await succeed(held, `snapshot restore ${backup} -y`);
+  await expectGuards(client);
 }
 
 async function rollBackManaged({ version, program }: Release): Promise<void> {

@@ -15,6 +15,7 @@ import {
   releasedSamples,
 } from '../support/processes/released-build.ts';
 import { RawClient } from '../support/raw-client.ts';
+import { createGuards, expectGuards, expectOnlyBuiltInGuards } from '../support/released/guards.ts';
 import {
   connectWithAccess,
   handshake,
@@ -89,6 +90,9 @@ function manualUpgrades(): void {
       await expectHealthyLoad();
       await expectUserState();
       await client.set('typed', '1', { valueType: 'string' });
+      await expectOnlyBuiltInGuards(client);
+      await createGuards(client);
+      await expectGuards(client);
       await expectEqualHashes();
       expect(await keptItems()).toEqual(kept);
       expect(await sendOnce()).toEqual(once);
@@ -130,6 +134,8 @@ function manualUpgrades(): void {
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
       await sendLongTransaction(other);
       expect(await client.recordsValueTypes()).toBe(false);
+      await expectOnlyBuiltInGuards(client);
+      await expect(createGuards(client)).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
       await client.set('typed', '1', { valueType: 'string' });
       const applied = await other.run(['apply', '-'], { stdin: long });
       expect(applied.code, applied.stderr).toBe(0);

@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { clusterService } from '../../../src/api/services.ts';
+import { connect } from '../../../src/client/connect.ts';
+import type { KvClient } from '../../../src/client/kv-client.ts';
 import { issueIdentity } from '../../../src/pki/authority.ts';
 import { readAuthority, writeCertificateAndKey } from '../../../src/pki/certificate-files.ts';
 import { createIdentitySet } from '../../../src/pki/identity-set.ts';
@@ -166,6 +168,12 @@ export async function untilReady(nodes: readonly NodeProcess[]): Promise<void> {
   for (const node of nodes) {
     await until(`${node.endpoint} to be ready`, async () => (await node.isReady()) || undefined);
   }
+}
+
+export function connectAsRoot({ endpoint, home }: NodeProcess): Promise<KvClient> {
+  const file = (name: string): string => join(home, '.mokv', `${name}.pem`);
+  const [ca, cert, key] = [file('ca'), file('root-client'), file('root-client-key')];
+  return connect(endpoint, { ca, cert, key, timeoutMs: 30_000 });
 }
 
 function dataDir(home: string, name: string): readonly string[] {
