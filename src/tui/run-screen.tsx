@@ -7,10 +7,10 @@ import { createEffects } from './effects/effects.ts';
 import type { ScreenOptions, TerminalControl } from './effects/screen-options.ts';
 import { frameWriter } from './frame-writer.ts';
 import { keyActions } from './input/key-actions.ts';
-import { KillGuard } from './input/kill-guard.ts';
 import { mouseActions } from './input/mouse-actions.ts';
 import { pasteActions } from './input/prompt-keys.ts';
 import { RawPaste } from './input/raw-paste.ts';
+import { RiskyKeys } from './input/risky-keys.ts';
 import { TypeAhead } from './input/type-ahead.ts';
 import { TypedWords } from './input/typed-words.ts';
 import { Dashboard } from './screen/dashboard.tsx';
@@ -91,7 +91,7 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
           }
           const word = words.onKey(store.getState(), key, pressedAtMs);
           if (word) store.dispatch(word);
-          killGuard.run(key, keyActions(store.getState(), key), words.continuesWord());
+          riskyKeys.run(key, keyActions(store.getState(), key), words.continuesWord());
         };
         if (key === 'escape') typeAhead.enqueue(rememberUi);
         if (key !== 'ctrl-c') return typeAhead.enqueue(act);
@@ -130,7 +130,7 @@ function useKeyboard(options: ScreenOptions, mouse: 'on' | 'off'): TerminalContr
       },
     };
     const dispatchAll = createEffects(options, control, typeAhead);
-    const killGuard = new KillGuard(dispatchAll);
+    const riskyKeys = new RiskyKeys(dispatchAll);
     return { control, keyboard };
   }, [options, exit, suspendTerminal, waitUntilRenderFlush, write]);
   // Use a layout effect, so that terminal echo is disabled before the first frame and the terminal is restored

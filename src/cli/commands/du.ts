@@ -1,4 +1,4 @@
-import { type Quota, quotasOf } from '../../client/keys/guard-client.ts';
+import { type Quota, type Quotas, quotasOf } from '../../client/keys/guard-client.ts';
 import { underPrefix } from '../../client/keys/key-range.ts';
 import { largestFirst, type Usage, type UsageReport } from '../../client/keys/read-range.ts';
 import { hasCode } from '../../shared/failures.ts';
@@ -99,7 +99,7 @@ async function du(run: Run<typeof flags>, path: string | undefined = ''): Promis
 function rowsOf(
   prefix: string,
   { folders, direct, others, total }: UsageReport,
-  quotas: ReadonlyMap<string, Quota>,
+  quotas: Quotas,
 ): Row[] {
   const parts: Row[] = [
     ...folders.map((one): Row => ({ type: 'folder', ...one, quota: quotas.get(one.prefix) })),

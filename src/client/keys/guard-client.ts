@@ -81,11 +81,19 @@ export class GuardClient {
   }
 
   /**
+   * Lists only the secret guards, which also works without a leader.
+   * @internal
+   */
+  listSecrets(options: CallOptions = {}): Promise<readonly Guard[]> {
+    return this.#list({ secretsOnly: true }, options);
+  }
+
+  /**
    * Falls back to the built-in guards if the cluster's cannot be fetched.
    * @internal
    */
   async secrets(options: CallOptions = {}): Promise<Secrets> {
-    const guards = await this.#list({ secretsOnly: true }, options).catch(ignoreMokvError);
+    const guards = await this.listSecrets(options).catch(ignoreMokvError);
     return guards ? new Secrets(guards) : Secrets.builtIn;
   }
 
@@ -131,11 +139,11 @@ export class GuardClient {
 /** @internal */
 export type Quota = Pick<ListedGuard, 'quotaBytes' | 'usedBytes'>;
 
-/**
- * Returns the quotas by the prefix that they limit.
- * @internal
- */
-export function quotasOf(guards: readonly ListedGuard[]): ReadonlyMap<string, Quota> {
+/** @internal By the prefix that they limit. */
+export type Quotas = ReadonlyMap<string, Quota>;
+
+/** @internal */
+export function quotasOf(guards: readonly ListedGuard[]): Quotas {
   const limited = guards.filter(({ quotaBytes }) => quotaBytes > 0);
   return new Map(limited.map((guard) => [prefixOfGuard(guard.name), guard]));
 }

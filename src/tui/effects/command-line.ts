@@ -10,11 +10,17 @@ import {
   screenCommandAdvice,
   screenCommands,
 } from '../input/screen-commands.ts';
+import type { Sealed } from '../lists/sealed.ts';
 import { rejectInput, showNotice } from '../state/actions.ts';
 import { previewLines } from '../state/change-preview.ts';
 import { type Change, undoCommand } from '../state/changes.ts';
 import { commandLine, consoleColumns } from '../state/reduce-console.ts';
-import { changesBlockedReason, readOnlyReason, showsValues } from '../state/selectors.ts';
+import {
+  changesBlockedReason,
+  readOnlyReason,
+  secretsOf,
+  showsValues,
+} from '../state/selectors.ts';
 import type { Prompt } from '../state/state.ts';
 import { reportFailure } from './drafts.ts';
 import { Route } from './route.ts';
@@ -74,7 +80,7 @@ export class CommandLine {
     if (this.#rejectIfBlocked()) return;
     store.dispatch({ type: 'changeProposed', change });
     if (change.previewCommand === undefined) return;
-    const previewOf = (reports: readonly CommandReport[]): readonly Line[] =>
+    const previewOf = (reports: readonly CommandReport[]): Sealed<readonly Line[]> =>
       previewLines(reports, showsValues(store.getState()));
     const reports = await this.#dryRun(change.previewCommand);
     const offer = { change, preview: previewOf(reports) };
@@ -100,7 +106,9 @@ export class CommandLine {
     const onReport = (report: CommandReport): void => {
       if (report.type === 'error') failure ??= report.message;
     };
-    const exitCode = await this.#runQueued(() => this.#runInShell(command, onReport));
+    // Masked even while secrets are revealed, because the console keeps its rows.
+    const echo = change.echo?.(secretsOf(store.getState()));
+    const exitCode = await this.#runQueued(() => this.#runInShell(command, onReport, echo));
     if (exitCode !== 0) return reportFailure(this.#options, draft, failure ?? 'interrupted');
     if (selectAfter !== undefined) store.dispatch({ type: 'keyShown', key: selectAfter });
     if (doneText !== undefined) store.dispatch(showNotice('info', doneText));
@@ -193,7 +201,11 @@ export class CommandLine {
   }
 
   /** @param onReport Set for a shortcut's command, as opposed to a typed one. */
-  async #runInShell(line: string, onReport?: (report: CommandReport) => void): Promise<number> {
+  async #runInShell(
+    line: string,
+    onReport?: (report: CommandReport) => void,
+    echo = line,
+  ): Promise<number> {
     const hasFullKeys = onReport !== undefined;
     const { store, shell, source } = this.#options;
     const waiting: Line[] = [];
@@ -232,7 +244,11 @@ export class CommandLine {
       route.restart();
       return answer;
     };
-    store.dispatch({ type: 'commandStarted', line, folder: hasFullKeys ? '' : shell.folder() });
+    store.dispatch({
+      type: 'commandStarted',
+      line: echo,
+      folder: hasFullKeys ? '' : shell.folder(),
+    });
 
     try {
       // Wait for Ink to render first, so that rendering does not count toward the command's duration.

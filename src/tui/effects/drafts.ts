@@ -1,7 +1,8 @@
 import { MokvError } from '../../shared/errors.ts';
-import { createPreview, previewText } from '../../terminal/value-preview.ts';
+import { previewText } from '../../terminal/value-preview.ts';
+import { sealValue } from '../lists/sealed.ts';
 import { rejectInput, showNotice } from '../state/actions.ts';
-import { showsValues } from '../state/selectors.ts';
+import { maskingOf, showsValues } from '../state/selectors.ts';
 import { outageOf } from '../state/staleness.ts';
 import type { Prompt, ValuePurpose } from '../state/state.ts';
 import type { ScreenOptions } from './screen-options.ts';
@@ -52,7 +53,8 @@ async function afterFailure(
     if (revision <= (purpose.revision ?? 0)) return unchanged;
     const what = purpose.revision === undefined ? 'already exists' : 'has changed';
     const stored = showsValues(store.getState()) ? value : undefined;
-    const shown = stored ? previewText(createPreview(stored, limits.previewBytes)) : '(hidden)';
+    const { show } = sealValue({ key: purpose.key, value }, limits.previewBytes);
+    const shown = stored ? previewText(show(maskingOf(store.getState()))) : '(hidden)';
     const notes = [
       `Not saved: the key ${what}. Confirm again to overwrite revision ${revision}.`,
       `Current value: ${shown}`,

@@ -11,7 +11,7 @@ import type { Effect, KeyAction } from '../input/key-action.ts';
 import type { TypeAhead } from '../input/type-ahead.ts';
 import { screenText } from '../screen/dashboard.tsx';
 import { showNotice } from '../state/actions.ts';
-import { shownCluster, showsValues } from '../state/selectors.ts';
+import { maskingOf, shownCluster, showsValues } from '../state/selectors.ts';
 import { CommandLine } from './command-line.ts';
 import { checkNewName } from './drafts.ts';
 import type { ScreenOptions, TerminalControl } from './screen-options.ts';
@@ -107,6 +107,8 @@ async function editInLine({ store, source }: ScreenOptions, key: string): Promis
   const { value, revision } = await source.readValue(key);
   if (!isUtf8(value) || value.length > limits.lineBytesMax)
     throw new MokvError('USAGE', 'cannot edit this value inline: press e to open the editor');
+  if (maskingOf(store.getState()).secrets.mask(key, value) !== value)
+    throw new MokvError('USAGE', 'the value is masked: press v to reveal it, or e for the editor');
   // Don't replace a prompt that the user opened while the value was loading.
   if (store.getState().ui.prompt !== undefined) return;
   const text = Buffer.from(value).toString();

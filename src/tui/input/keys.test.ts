@@ -284,7 +284,9 @@ describe('keys', () => {
   it('show the diff of a version, undo it, and return to the version', async () => {
     const at = await onVersions({ isProduction: true });
     await at.press('jj', enter);
-    const updates = [{ type: 'diff', value: [[{ text: '- secret', tone: 'removed' }]] }] as const;
+    const updates = [
+      { type: 'diff', value: () => [[{ text: '- secret', tone: 'removed' }]] as const },
+    ] as const;
     at.store.dispatch({ type: 'received', nowMs: exampleNowMs, updates });
     const frame = await at.shows('changed again since: latest is rev 30');
     expect(frame).toMatch(/rev 29 deleted(?!.*rev 30)/);

@@ -11,7 +11,7 @@ import { listPageSize } from '../screen/layout.ts';
 import { showNotice } from '../state/actions.ts';
 import { nodeChanges } from '../state/changes.ts';
 import { buildList, selectedEntry, selectedIdOf } from '../state/lists.ts';
-import { keysQuery, openChange, shownTimeline } from '../state/selectors.ts';
+import { keysQuery, openChange, shownTimeline, showsValues } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { formatEntry } from '../timeline/entry-text.ts';
 import { devKeyActions } from './dev-keys.ts';
@@ -64,7 +64,7 @@ const fixedActions: ReadonlyMap<string, KeyAction> = new Map<string, KeyAction>(
   ['Z', { type: 'zoomToggled' }],
   ['M', { type: 'mouseToggled' }],
   ['W', { type: 'writesToggled' }],
-  ['v', { type: 'valuesToggled' }],
+  ['V', { type: 'valuesToggled' }],
 ]);
 
 type KeyHandler = (state: DashboardState) => readonly KeyAction[] | undefined;
@@ -77,6 +77,13 @@ const actionsByKey: ReadonlyMap<string, KeyHandler> = new Map<string, KeyHandler
   ['h', backActions],
   ['backspace', backActions],
   ['/', filterActions],
+  // While values are hidden, the first press shows all but the secrets.
+  [
+    'v',
+    (state) => [
+      { type: 'secretsRevealed', isRevealed: showsValues(state) && !state.ui.revealsSecrets },
+    ],
+  ],
   ['s', sortActions],
   [
     'S',

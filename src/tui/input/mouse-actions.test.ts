@@ -9,6 +9,7 @@ import {
 import type { MouseEvent } from '../../terminal/input/key-press.ts';
 import { plain } from '../../terminal/styled-text.ts';
 import type { KeyEntry } from '../lists/keys.ts';
+import { sealValue } from '../lists/sealed.ts';
 import { screenText } from '../screen/dashboard.tsx';
 import { deleteKey } from '../state/changes.ts';
 import { selectedIdOf } from '../state/lists.ts';
@@ -41,7 +42,7 @@ function withManyKeys(state: DashboardState): DashboardState {
     (_, at): KeyEntry => ({
       ...{ type: 'key', key: `key${at + 10}`, revision: 1, leaseId: 0 },
       ...{
-        value: { head, sizeBytes: head.length },
+        value: sealValue({ key: '', value: head }, 4096),
         expiresAtMs: undefined,
         changedAtMs: undefined,
       },

@@ -1,7 +1,8 @@
 import type { Author, WatchEvent } from '../../client/kv-api.ts';
 import { formatTime, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
-import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
+import { previewText } from '../../terminal/value-preview.ts';
+import type { Masking, SealedValue } from './sealed.ts';
 import { type Column, nameColumn, numberColumn, textColumn } from './table.ts';
 
 /** Selects the changes to watch. */
@@ -29,9 +30,9 @@ export interface ChangeRow {
   /** Changes before cluster version 7 have no author. */
   readonly author?: Author | undefined;
   /** The value before the change, from where it differs, or undefined if there was none. */
-  readonly before: ValuePreview | undefined;
+  readonly before: SealedValue | undefined;
   /** The value after the change, from where it differs, or undefined if there is none. */
-  readonly after: ValuePreview | undefined;
+  readonly after: SealedValue | undefined;
 }
 
 const dayMs = 86_400_000;
@@ -62,15 +63,15 @@ export function changeId({ revision, key }: ChangeRow): string {
 export function changeColumns(
   timeOf: (revision: number) => number | undefined,
   nowMs: number,
-  showsValues: boolean,
+  masking: Masking | undefined,
 ): readonly Column<ChangeRow>[] {
   const time = ({ revision, author }: ChangeRow): string => {
     const atMs = author?.timeMs ?? timeOf(revision);
     if (atMs === undefined) return '-';
     return nowMs - atMs < dayMs ? formatTimeOfDay(atMs) : formatTime(atMs);
   };
-  const textOf = (value: ValuePreview | undefined): string =>
-    value && showsValues ? previewText(value) : '';
+  const textOf = (value: SealedValue | undefined): string =>
+    value && masking ? previewText(value.show(masking)) : '';
   return [
     { name: 'TIME', align: 'left', hideOrder: 5, text: time, sortKey: ({ revision }) => revision },
     numberColumn('REV', 2, ({ revision }) => revision),

@@ -1,8 +1,10 @@
-import { formatAge, formatBytes, formatCount } from '../../shared/text/quantity.ts';
+import type { Quota, Quotas } from '../../client/keys/guard-client.ts';
+import { quotaWarningShare } from '../../shared/guards/guard.ts';
+import { formatAge, formatBytes, formatCount, formatSize } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
-import type { Charset } from '../../terminal/terminal-text.ts';
 import { searchPattern } from '../../terminal/text-search.ts';
 import { decodedText, previewText, type ValuePreview } from '../../terminal/value-preview.ts';
+import type { Masking, SealedValue } from './sealed.ts';
 import type { Column } from './table.ts';
 import { nameColumn, textColumn } from './table.ts';
 
@@ -67,6 +69,8 @@ export type KeyEntry =
       /** The whole prefix, with its delimiter. */
       readonly prefix: string;
       readonly keys: number;
+      /** The size of those keys and their values. Undefined if the node is too old to report it. */
+      readonly bytes?: number | undefined;
       /** When the dashboard last saw a key in this folder change. */
       readonly changedAtMs?: number | undefined;
     }
@@ -79,21 +83,22 @@ export type KeyEntry =
       readonly expiresAtMs: number | undefined;
       readonly leaseId: number;
       /** Undefined while values are hidden. */
-      readonly value: ValuePreview | undefined;
+      readonly value: SealedValue | undefined;
       /** When the dashboard saw the key change. */
       readonly changedAtMs: number | undefined;
     };
 
 /**
  * Returns the columns for the keys pane. Names omit the prefix. A narrow pane uses one column that shows short values,
- * or the size of longer values.
+ * or the size of longer values. A folder's quota takes the place of a value, or gets its own column in a narrow pane.
  */
 export function keyColumns(
-  { prefix, search }: KeysQuery,
+  { prefix, search, quotas }: KeysQuery & { readonly quotas?: Quotas | undefined },
   nowMs: number,
   pane: 'narrow' | 'wide',
-  charset: Charset,
+  masking: Masking,
 ): readonly Column<KeyEntry>[] {
+  const { charset } = masking;
   const { in: where, text } = parseSearch(search);
   const valueSearch = where === 'values' ? text : '';
   const inValue = searchPattern(valueSearch.replace(/\s+/g, ' '), charset);
@@ -104,17 +109,28 @@ export function keyColumns(
   const size = textColumn('SIZE', 4, sizeOf, {
     align: 'right',
     tone: (entry) => toneOf(entry, 'dim'),
-    sortKey: (entry) => (entry.type === 'group' ? entry.keys : entry.value?.sizeBytes),
+    sortKey: (entry) =>
+      entry.type === 'group' ? (entry.bytes ?? entry.keys) : entry.value?.sizeBytes,
   });
-  const valueText = (entry: KeyEntry): string =>
-    valueExcerpt(entry, valueSearch) ??
-    (entry.type === 'key' && entry.value ? previewText(entry.value) : '');
+  const quotaOf = (entry: KeyEntry) =>
+    entry.type === 'group' ? quotas?.get(entry.prefix) : undefined;
+  const used = textColumn<KeyEntry>('USED', 4, (entry) => quotaText(quotaOf(entry), pane), {
+    align: 'right',
+    tone: (entry) => quotaTone(quotaOf(entry)),
+  });
+  const shown = (entry: KeyEntry) =>
+    entry.type === 'key' ? entry.value?.show(masking) : undefined;
+  const excerpt = (entry: KeyEntry) => valueExcerpt(shown(entry), valueSearch);
+  const valueText = (entry: KeyEntry): string => {
+    const preview = shown(entry);
+    return excerpt(entry) ?? (preview ? previewText(preview) : used.text(entry));
+  };
   const value = textColumn('VALUE', 5, valueText, {
     // Never hide this column during a value search, because it shows the match.
     hideOrder: valueSearch ? 0 : 5,
     flexible: { min: valueSearch ? 20 : 12 },
     highlightPattern: inValue,
-    tone: (entry) => toneOf(entry, 'normal'),
+    tone: (entry) => (entry.type === 'group' ? quotaTone(quotaOf(entry)) : toneOf(entry, 'normal')),
   });
   return [
     nameColumn('KEY', 0, (entry) => nameOf(entry).slice(prefix.length) || nameOf(entry), {
@@ -137,8 +153,9 @@ export function keyColumns(
           hideOrder: value.hideOrder,
           highlightPattern: inValue,
           flexible: { min: valueSearch ? 20 : 9 },
-          text: (entry) => valueExcerpt(entry, valueSearch) ?? sizeOf(entry),
-          tone: (entry) => toneOf(entry, valueExcerpt(entry, valueSearch) ? 'normal' : 'dim'),
+          nameIn: (entry) => (entry.type === 'group' ? sizeOf(entry) : ''),
+          text: (entry) => excerpt(entry) ?? sizeOf(entry),
+          tone: (entry) => toneOf(entry, excerpt(entry) ? 'normal' : 'dim'),
         },
     keyColumn('TTL', 3, ({ expiresAtMs }) => expiresAtMs && Math.max(expiresAtMs - nowMs, 0)),
     { ...keyColumn('REV', 2, ({ revision }) => revision, String), wideOnly: true },
@@ -146,7 +163,7 @@ export function keyColumns(
       ...keyColumn('CHANGED', 1, ({ changedAtMs: at }) => at && Math.max(nowMs - at, 0)),
       wideOnly: true,
     },
-    ...(pane === 'wide' ? [value] : []),
+    pane === 'wide' ? value : used,
   ];
 }
 
@@ -182,6 +199,17 @@ export function coversKey(entry: KeyEntry, name: string): boolean {
   return name.endsWith(delimiters.softDelimiter) ? own.startsWith(name) : own === name;
 }
 
+/** Rounds down, so that the number reaches 90 together with the highlight. */
+export function quotaText(quota: Quota | undefined, pane: 'narrow' | 'wide'): string {
+  if (quota === undefined) return '';
+  const percent = `${Math.floor((100 * quota.usedBytes) / quota.quotaBytes)}%`;
+  return pane === 'wide' ? `${percent} of ${formatBytes(quota.quotaBytes)}` : percent;
+}
+
+export function quotaTone(quota: Quota | undefined): Tone {
+  return quota && quota.usedBytes / quota.quotaBytes >= quotaWarningShare ? 'warning' : 'dim';
+}
+
 function keyColumn(
   name: string,
   hideOrder: number,
@@ -197,14 +225,14 @@ function keyColumn(
 }
 
 /** Returns a short value in full, or the matching excerpt of a longer value. */
-function valueExcerpt(entry: KeyEntry, valueSearch: string): string | undefined {
-  if (entry.type === 'group' || entry.value === undefined) return undefined;
-  const short = entry.value.sizeBytes <= limits.shortValueBytes && decodedText(entry.value)?.trim();
+function valueExcerpt(value: ValuePreview | undefined, valueSearch: string): string | undefined {
+  if (value === undefined) return undefined;
+  const short = value.sizeBytes <= limits.shortValueBytes && decodedText(value)?.trim();
   if (short && !/\p{Cc}/u.test(short)) return short;
   if (valueSearch === '') return undefined;
-  const text = decodedText(entry.value) ?? '';
+  const text = decodedText(value) ?? '';
   const at = text.toLowerCase().indexOf(valueSearch.toLowerCase());
-  const { head, sizeBytes } = entry.value;
+  const { head, sizeBytes } = value;
   if (at < 0) return head.length < sizeBytes ? `(after ${formatBytes(head.length)})` : undefined;
 
   const to = at + limits.excerptChars;
@@ -214,6 +242,9 @@ function valueExcerpt(entry: KeyEntry, valueSearch: string): string | undefined 
 }
 
 function sizeOf(entry: KeyEntry): string {
-  if (entry.type === 'group') return entry.keys === 1 ? '1 key' : `${formatCount(entry.keys)} keys`;
-  return entry.value ? formatBytes(entry.value.sizeBytes) : '';
+  if (entry.type === 'key') return entry.value ? formatBytes(entry.value.sizeBytes) : '';
+  const { keys, bytes } = entry;
+  const count = keys === 1 ? '1 key' : `${formatCount(keys)} keys`;
+  if (bytes === undefined) return count;
+  return `${count} ${formatSize(bytes).replace(/\d$/, '$&B').padStart(4)}`;
 }

@@ -1,7 +1,8 @@
 import type { LeaseInfo } from '../../client/kv-api.ts';
 import type { LockTime } from '../../client/locks/lock-times.ts';
 import { formatAge } from '../../shared/text/quantity.ts';
-import { previewText, type ValuePreview } from '../../terminal/value-preview.ts';
+import { previewText } from '../../terminal/value-preview.ts';
+import type { Masking, SealedValue } from './sealed.ts';
 import { type Column, nameColumn, numberColumn, textColumn } from './table.ts';
 
 /** Rows and columns for client-held resources: leases and lease-backed locks. */
@@ -30,7 +31,7 @@ export interface LockRow {
   /** Undefined if the user is not allowed to see the lease. */
   readonly lease: LeaseRow | undefined;
   /** The value published by an election candidate. */
-  readonly value: ValuePreview;
+  readonly value: SealedValue;
   /** When the holder acquired the lock, or when a waiter joined the queue. Undefined if that is unknown. */
   readonly since: LockTime | undefined;
 }
@@ -50,7 +51,7 @@ export function leaseColumns(nowMs: number): readonly Column<LeaseRow>[] {
 export function lockColumns(
   nowMs: number,
   stepMs: number,
-  showsValues: boolean,
+  masking: Masking | undefined,
 ): readonly Column<LockRow>[] {
   const ageMs = ({ atMs }: LockTime): number => Math.max(nowMs + stepMs - atMs, 0);
   return [
@@ -71,7 +72,7 @@ export function lockColumns(
     numberColumn('TOKEN', 2, ({ fencingToken }) => fencingToken),
     numberColumn('LEASE', 3, ({ leaseId }) => leaseId),
     numberColumn('LEFT', 4, ({ lease }) => lease && leftMs(lease, nowMs), formatAge),
-    textColumn('VALUE', 1, ({ value }) => (showsValues ? previewText(value) : ''), {
+    textColumn('VALUE', 1, ({ value }) => (masking ? previewText(value.show(masking)) : ''), {
       flexible: { min: 8 },
     }),
   ];

@@ -2,6 +2,7 @@ import { type Line, plain, textOf } from '../../terminal/styled-text.ts';
 import { targetLine } from '../../terminal/target-line.ts';
 import { printable, shortenMiddle, widthOf } from '../../terminal/terminal-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
+import { maskingOf } from '../state/selectors.ts';
 import { outageOf } from '../state/staleness.ts';
 import { type Confirmation, type DashboardState, shownOffer } from '../state/state.ts';
 import { clampScroll } from './layout.ts';
@@ -34,7 +35,8 @@ export function dialogWidth({ ui }: DashboardState): number {
 /** Lays out a confirmation: the question, the cluster, and as much of the preview as fits. */
 export function confirmationText(state: DashboardState, dialog: Confirmation): ConfirmationText {
   const { charset, isProduction, clusterName, place = clusterName } = state.setup;
-  const { change, preview = [plain('checking the impact', 'dim')] } = shownOffer(dialog);
+  const { change, preview: sealed } = shownOffer(dialog);
+  const preview = sealed?.(maskingOf(state)) ?? [plain('checking the impact', 'dim')];
   const area = { width: dialogWidth(state), charset };
   const title = printable(`${change.title}?`, charset);
   const target = printable(targetLine(place, state.newest.clusterId), charset);

@@ -95,7 +95,10 @@ describe('a frame', () => {
       [
         { type: 'writesToggled' },
         { type: 'changeProposed', change },
-        { type: 'offersLoaded', offers: [{ change, preview: [plain('would delete 214 keys')] }] },
+        {
+          type: 'offersLoaded',
+          offers: [{ change, preview: () => [plain('would delete 214 keys')] }],
+        },
       ],
       [
         { type: 'promptOpened', purpose: { type: 'filter', before: '' }, text: '' },

@@ -8,12 +8,19 @@ import {
   searchPattern,
 } from '../../terminal/text-search.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
-import { changedPart, previewText, type ValuePreview } from '../../terminal/value-preview.ts';
+import { changedPart, previewText } from '../../terminal/value-preview.ts';
 import type { KeyEntry } from '../lists/keys.ts';
+import type { SealedValue } from '../lists/sealed.ts';
 import { selectedEntry } from '../state/lists.ts';
 import type { KeyVersion } from '../state/model.ts';
-import { hasViewFocus, lastRevision, listedVersions, showsValues } from '../state/selectors.ts';
-import { outageOf, readAtMs } from '../state/staleness.ts';
+import {
+  hasViewFocus,
+  lastRevision,
+  listedVersions,
+  maskingOf,
+  showsValues,
+} from '../state/selectors.ts';
+import { outageOf } from '../state/staleness.ts';
 import type { DashboardState, Detail, OpenChange } from '../state/state.ts';
 import { type PaneStatus, paneStatus } from '../state/status-text.ts';
 import { clampScroll, contentArea, detailArea, scrollTo } from './layout.ts';
@@ -41,7 +48,8 @@ export function detailPaneProps(state: DashboardState, detail: Detail): TextPane
 /** Returns the "no match" message. For a truncated value, it also reports how much of the value was searched. */
 function noMatchText(state: DashboardState, detail: Detail): string {
   if (detail.type === 'node' || detail.change) return 'no match';
-  const { value } = listedEntry(state, detail.key) ?? state.keyDetail.latest?.value.item ?? {};
+  const item = listedEntry(state, detail.key) ?? state.keyDetail.latest?.value.item;
+  const value = item?.value?.show(maskingOf(state));
   if (value === undefined || value.head.length >= value.sizeBytes) return 'no match';
   return `no match in the first ${Math.round(value.head.length / 1024)} KiB`;
 }
@@ -103,7 +111,7 @@ function keyLines(
   const entry = listedEntry(state, key);
   if (entry !== undefined)
     return [
-      plain(formatKeyMetadata(entry, format, readAtMs(state, 'keys')).join('  '), 'dim'),
+      plain(formatKeyMetadata(state, entry, format, 'keys').join('  '), 'dim'),
       ...renderValueLines(state, entry.value, format, width),
     ];
   if (detail?.key !== key) return [plain('loading', 'dim')];
@@ -115,7 +123,7 @@ function keyLines(
   if (item === undefined) return [plain('key not found', 'warning'), ...past];
   const available = { width: width - 2, charset: state.setup.charset };
   const name = wrapSpans(plain(key, 'strong'), available);
-  const facts = formatKeyMetadata(item, format, readAtMs(state, 'keyDetail')).join('  ');
+  const facts = formatKeyMetadata(state, item, format, 'keyDetail').join('  ');
   return [
     // Repeat a long name in full, because the title truncates it.
     ...(name.length > 1 ? name : []),
@@ -131,7 +139,8 @@ function diffLines(state: DashboardState, change: OpenChange, width: number): re
   const later =
     last > change.revision ? [plain(`changed again since: latest is rev ${last}`, 'warning')] : [];
   const name = plain(`rev ${change.revision}${change.isDeletion ? ' deleted' : ''}  `, 'strong');
-  const diff = state.diff.latest?.value ?? (state.diff.failure ? [] : [plain('loading', 'dim')]);
+  const { latest, failure } = state.diff;
+  const diff = latest?.value ?? (() => (failure ? [] : [plain('loading', 'dim')]));
   const heading = [...name, ...authorLine(change.author)];
   return [heading, ...later, ...renderValueLines(state, diff, 'auto', width)];
 }
@@ -145,9 +154,14 @@ function versionLines(
   older: KeyVersion | undefined,
   isSelected: boolean,
 ): readonly [Line, Line] {
-  const before = older?.change.type === 'set' ? older.change.value : undefined;
-  const shown = (value: ValuePreview): string =>
-    showsValues(state) ? previewText(changedPart(value, before)) : formatBytes(value.sizeBytes);
+  const before =
+    older?.change.type === 'set' ? older.change.value.show(maskingOf(state)) : undefined;
+  const shown = ({ show, sizeBytes }: SealedValue): string => {
+    if (!showsValues(state)) return formatBytes(sizeBytes);
+    const value = show(maskingOf(state));
+    // Two masked values can look the same although they differ.
+    return previewText(value.isMasked ? value : changedPart(value, before));
+  };
   const name = plain(`${isSelected ? '>' : ' '} rev ${revision}  `, isSelected ? 'focus' : 'dim');
   const text = change.type === 'set' ? shown(change.value) : `(${change.type})`;
   return [[...name, ...authorLine(author)], plain(`    ${text}`, isSelected ? 'strong' : 'normal')];

@@ -145,13 +145,15 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
 }
 
 function screenHints(state: DashboardState): Hints {
-  const { isZoomed, detail, watch, writes } = state.ui;
+  const { isZoomed, detail, watch, writes, revealsSecrets } = state.ui;
   return [
     isZoomed ? 'Z unzoom' : [],
     detail?.search ? 'n/N next/previous' : [],
     showsValues(state) ? [] : 'v values',
+    revealsSecrets ? 'v mask' : [],
     writes === 'off' ? 'W write' : [],
     paneHints(state).filter((hint) => !(watch?.isPinned && hint === 'w watch')),
+    showsValues(state) && !revealsSecrets ? 'v reveal' : [],
     isZoomed ? [] : 'Z zoom',
   ].flat();
 }

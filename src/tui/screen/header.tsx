@@ -16,7 +16,7 @@ const limits = { loadSeconds: 6 } as const;
 interface HeaderProps {
   readonly line: Line;
   readonly width: number;
-  /** The WRITES ON or READ-ONLY badge. Empty in the default mode. */
+  /** The REVEALED, WRITES ON and READ-ONLY badges. Empty in the default mode. */
   readonly mode: string;
   readonly modeTone: Tone;
 }
@@ -37,7 +37,7 @@ export function Header({ line, width, mode, modeTone }: HeaderProps): ReactNode 
 
 export function headerProps(state: DashboardState): HeaderProps {
   const { setup, ui } = state;
-  const mode = ui.writes === 'on' ? ' WRITES ON ' : readOnlyReason(state) ? ' READ-ONLY ' : '';
+  const mode = modeText(state);
   const width = ui.size.columns - mode.length - 2;
   const isLive = state.connection.type === 'live';
   const load = loadSummary(state, undefined, limits.loadSeconds);
@@ -65,7 +65,18 @@ export function headerProps(state: DashboardState): HeaderProps {
   )
     segments.push(segment(`! ${count(alarms, 'alarm')}`, 'bad', 5));
   const line = joinCells(fitSegments(segments, width, setup.charset));
-  return { line, width, mode, modeTone: ui.writes === 'on' ? 'warning' : 'normal' };
+  return {
+    line,
+    width,
+    mode,
+    modeTone: ui.writes === 'on' || ui.revealsSecrets ? 'warning' : 'normal',
+  };
+}
+
+function modeText(state: DashboardState): string {
+  const { writes, revealsSecrets } = state.ui;
+  const access = writes === 'on' ? ' WRITES ON ' : readOnlyReason(state) ? ' READ-ONLY ' : '';
+  return revealsSecrets ? ` REVEALED ${access}` : access;
 }
 
 /**

@@ -29,7 +29,8 @@ const sections = {
   Keys: {
     '/': 'search key names (* and ? allowed); /= searches values',
     '/ n N': 'search key or node details; next, previous match',
-    'v f': 'hide values; toggle tree/flat or the value format',
+    'v V': 'reveal or mask secrets; hide or show all values',
+    f: 'toggle tree/flat or the value format',
     w: 'start or stop watching the selected folder',
     m: 'show changes since a time (5m, 14:30) or revision',
     'c y': 'copy the name or the value to the clipboard',

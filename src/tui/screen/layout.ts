@@ -1,6 +1,6 @@
 import { widthOf } from '../../terminal/terminal-text.ts';
 import { nameOf } from '../lists/keys.ts';
-import { shownEntries } from '../state/lists.ts';
+import { keysPaneOf, shownEntries } from '../state/lists.ts';
 import { lastCommand } from '../state/reduce-console.ts';
 import { hasConsoleFocus, keysQuery, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -14,6 +14,8 @@ const limits = {
   consoleRowsMin: 3,
   /** What the key list needs besides the names: the border, the cursor, the change marker and the size. */
   keyMarginCells: 19,
+  /** What a folder's bytes and quota add to that, so that they don't displace the TTLs or values. */
+  usageCells: { narrow: { bytes: 10, quota: 6 }, wide: { bytes: 19, quota: 4 } },
   /** With a wider key list, the preview would be too narrow to read. */
   keysShareMax: 0.75,
   /** A narrower detail pane replaces the key list. */
@@ -135,8 +137,13 @@ export function splitKeys(state: DashboardState, area: Area): readonly [Area, Ar
   const names = shownEntries(state).map((entry) => widthOf(nameOf(entry).slice(prefix.length)));
   const needed = (Math.max(0, ...names) + limits.keyMarginCells) / area.width;
   if (needed > limits.keysShareMax) return split(area, 1);
+  const { bytes, quota } = limits.usageCells[keysPaneOf(state)];
+  const folders = shownEntries(state).filter((entry) => entry.type === 'group');
+  const hasQuota = folders.some((one) => state.quotas.latest?.value.has(one.prefix));
+  const usage = (folders.length > 0 ? bytes : 0) + (hasQuota ? quota : 0);
+  const share = Math.min(needed + usage / area.width, limits.keysShareMax);
   // Search results also show the part of a value that matched.
-  return split(area, Math.max(needed, search === '' ? 0.45 : 0.55));
+  return split(area, Math.max(share, search === '' ? 0.45 : 0.55));
 }
 
 /** Returns the detail pane's area. On wide terminals, the key list stays visible next to it. */

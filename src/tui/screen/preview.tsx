@@ -5,9 +5,9 @@ import { printable, shortenMiddle } from '../../terminal/terminal-text.ts';
 import { findMatches, highlightMatches, searchPattern } from '../../terminal/text-search.ts';
 import { resolveValueFormat } from '../../terminal/value-lines.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
-import { type KeyEntry, nameOf } from '../lists/keys.ts';
+import { type KeyEntry, nameOf, quotaText, quotaTone } from '../lists/keys.ts';
 import { entryId, folderList, selectedEntry } from '../state/lists.ts';
-import { valueSearchText, wheelScrollOffset } from '../state/selectors.ts';
+import { maskingOf, valueSearchText, wheelScrollOffset } from '../state/selectors.ts';
 import { readAtMs } from '../state/staleness.ts';
 import type { DashboardState } from '../state/state.ts';
 import { paneStatus } from '../state/status-text.ts';
@@ -62,7 +62,7 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
     return {
       ...frameOf(staleMs),
       body: { list, from, width, height, cursor: 'none', hasHeader: false },
-      facts: failure ? plain(` ${failure} `, 'bad') : plain(` ${count(entry.keys, 'key')} `, 'dim'),
+      facts: failure ? plain(` ${failure} `, 'bad') : folderFacts(state, entry),
     };
   }
   const lines = renderValueLines(state, entry.value, 'auto', width);
@@ -73,7 +73,7 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
     height,
   );
   const facts = [
-    ...formatKeyMetadata(entry, 'auto', readAtMs(state, 'keys')),
+    ...formatKeyMetadata(state, entry, 'auto', 'keys'),
     ...(lines.length > height ? ['Enter shows all'] : []),
   ];
   return {
@@ -83,20 +83,34 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
   };
 }
 
+function folderFacts(
+  { quotas }: DashboardState,
+  { prefix, keys, bytes }: KeyEntry & { type: 'group' },
+): Line {
+  const quota = quotas.latest?.value.get(prefix);
+  const size = bytes === undefined ? '' : `  ${formatBytes(bytes)}`;
+  const share = quota ? `  quota ${quotaText(quota, 'wide')}` : '';
+  return plain(` ${count(keys, 'key')}${size}${share} `, quotaTone(quota));
+}
+
 type KeyMetadata = Pick<
   Extract<KeyEntry, { type: 'key' }>,
   'value' | 'revision' | 'expiresAtMs' | 'leaseId'
 >;
 
 export function formatKeyMetadata(
+  state: DashboardState,
   { value, revision, expiresAtMs, leaseId }: KeyMetadata,
   format: ValueFormat,
-  nowMs: number,
+  part: 'keys' | 'keyDetail',
 ): readonly string[] {
+  const nowMs = readAtMs(state, part);
+  const shown = value?.show(maskingOf(state));
+  const kind = shown?.isMasked ? 'masked (v)' : shown && resolveValueFormat(shown, format);
   const ttl =
     expiresAtMs === undefined ? [] : [`ttl ${formatTtl(Math.max(expiresAtMs - nowMs, 0))}`];
   return [
-    ...(value ? [`${formatBytes(value.sizeBytes)} ${resolveValueFormat(value, format)}`] : []),
+    ...(value ? [`${formatBytes(value.sizeBytes)} ${kind}`] : []),
     `rev ${revision}`,
     // For a leased key, show the lease ID instead of a TTL. Keep-alives extend the lease without a watch event for the
     // key, so the last known TTL may be out of date.

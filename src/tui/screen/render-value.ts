@@ -1,7 +1,8 @@
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { valueLines, wrapSpans } from '../../terminal/value-lines.ts';
-import type { ValueFormat, ValuePreview } from '../../terminal/value-preview.ts';
-import { showsValues } from '../state/selectors.ts';
+import type { ValueFormat } from '../../terminal/value-preview.ts';
+import type { Sealed, SealedValue } from '../lists/sealed.ts';
+import { maskingOf, showsValues } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 
 /**
@@ -13,12 +14,13 @@ const layoutCache = new WeakMap<object, readonly [how: string, lines: readonly L
 /** Renders a value or a diff at the given width, or a placeholder if values are hidden. */
 export function renderValueLines(
   state: DashboardState,
-  value: ValuePreview | readonly Line[] | undefined,
+  sealed: SealedValue | Sealed<readonly Line[]> | undefined,
   format: ValueFormat,
   width: number,
 ): readonly Line[] {
   if (!showsValues(state)) return [plain('hidden (v to show)', 'dim')];
-  if (value === undefined) return [];
+  if (sealed === undefined) return [];
+  const value = ('show' in sealed ? sealed.show : sealed)(maskingOf(state));
   const { charset } = state.setup;
   const cacheKey = `${format} ${width} ${charset}`;
   const cached = layoutCache.get(value);
@@ -26,7 +28,7 @@ export function renderValueLines(
   const area = { width, charset };
   const lines =
     'head' in value
-      ? valueLines(value, format, area)
+      ? valueLines(value, value.isMasked ? 'auto' : format, area)
       : value.flatMap((line) => wrapSpans(line, area));
   layoutCache.set(value, [cacheKey, lines]);
   return lines;

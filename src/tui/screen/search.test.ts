@@ -9,7 +9,7 @@ import {
   type ExampleScreen,
   startExampleScreen,
 } from '../../../test/support/tui/example-screen.ts';
-import { createPreview } from '../../terminal/value-preview.ts';
+import { sealValue } from '../lists/sealed.ts';
 import { withFilter } from '../state/reduce-prompt.ts';
 import { keysQuery } from '../state/selectors.ts';
 
@@ -21,7 +21,7 @@ const key = 'services/pool-size';
 const text = Array.from({ length: 90 }, (_, at) =>
   at % 30 === 29 ? `a Needle in ${at + 1}` : 'hay',
 ).join('\n');
-const value = createPreview(Buffer.from(text), 4096);
+const value = sealValue({ key, value: Buffer.from(text) }, 4096);
 const facts = { revision: 1, leaseId: 0, expiresAtMs: undefined, value };
 
 /** Opens an 80x24 screen without colors, with a single key as the search result. */
@@ -69,7 +69,10 @@ it.each([25, 40, 70])('gives a name of %d cells the room that it needs', async (
 
 it('reports how much of a long value was searched', async () => {
   const screen = await searched('');
-  await open(screen, createPreview(Buffer.from(`${'hay '.repeat(20_000)}needle`), 64 * 1024));
+  await open(
+    screen,
+    sealValue({ key, value: Buffer.from(`${'hay '.repeat(20_000)}needle`) }, 64 * 1024),
+  );
   await screen.press('/needle\r');
   expect(screen.terminal.text()).toContain('/needle no match in the first 64 KiB');
 });

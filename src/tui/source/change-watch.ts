@@ -1,7 +1,7 @@
-import type { Item, WatchEvent } from '../../client/kv-api.ts';
+import type { WatchEvent } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { changedPart, createPreview, type ValuePreview } from '../../terminal/value-preview.ts';
 import { type ChangeRow, deletionType, type WatchQuery } from '../lists/changes.ts';
+import { sealChange } from '../lists/sealed.ts';
 import { outageOf } from '../state/staleness.ts';
 import { afterFailure, type SourceContext, showFailure } from './source-context.ts';
 
@@ -103,28 +103,18 @@ export class ChangeWatch {
   }
 
   #toRow(event: WatchEvent): ChangeRow {
-    const before = this.#previewOf(event.previous, event.type === 'set' ? event.item : undefined);
-    if (event.type === 'delete') {
-      const { revision, key, author } = event;
-      return { revision, key, type: deletionType(event), author, before, after: undefined };
-    }
-    const { modRevision: revision, key, version, author } = event.item;
-    const type = version === 1 ? 'created' : 'changed';
-    return {
-      revision,
+    const item = event.type === 'set' ? event.item : undefined;
+    const { key, author } = event.type === 'set' ? event.item : event;
+    const [before, after] = sealChange(
       key,
-      type,
-      author,
-      before,
-      after: this.#previewOf(event.item, event.previous),
-    };
-  }
-
-  #previewOf(item: Item | undefined, other: Item | undefined): ValuePreview | undefined {
-    if (item === undefined) return undefined;
-    const whole = ({ value }: Item): ValuePreview => ({ head: value, sizeBytes: value.length });
-    const { head, sizeBytes } = changedPart(whole(item), other && whole(other));
-    return { ...createPreview(head, limits.previewBytes), sizeBytes };
+      [event.previous?.value, item?.value],
+      limits.previewBytes,
+    );
+    const row = { key, author, before, after };
+    if (event.type === 'delete')
+      return { ...row, revision: event.revision, type: deletionType(event) };
+    const { modRevision: revision, version } = event.item;
+    return { ...row, revision, type: version === 1 ? 'created' : 'changed' };
   }
 
   #publish(): void {

@@ -1,8 +1,8 @@
 import { isRollback } from '../../client/connection/rollback-detector.ts';
 import type { Consistency, Item, KeyRange, WatchEvent, WatchMessage } from '../../client/kv-api.ts';
 import { hasCode } from '../../shared/failures.ts';
-import { createPreview } from '../../terminal/value-preview.ts';
 import { deletionType } from '../lists/changes.ts';
+import { sealValue } from '../lists/sealed.ts';
 import type { KeyDetail, KeyVersion } from '../state/model.ts';
 import { consistencyOf } from '../state/staleness.ts';
 import {
@@ -208,9 +208,9 @@ export class KeyWatch {
   }
 
   #setItem(item: Item): void {
-    const { createRevision, modRevision, version, leaseId, valueBytes = item.value.length } = item;
+    const { createRevision, modRevision, version, leaseId } = item;
     this.#item = {
-      value: { ...createPreview(item.value, limits.valueBytes), sizeBytes: valueBytes },
+      value: sealValue(item, limits.valueBytes),
       revision: modRevision,
       expiresAtMs: expiryOf(item),
       createRevision,
@@ -247,10 +247,10 @@ function toKeyVersion(event: WatchEvent): KeyVersion {
     const { revision, author } = event;
     return { revision, author, change: { type: deletionType(event) } };
   }
-  const { modRevision: revision, author, value, valueBytes: sizeBytes = value.length } = event.item;
+  const { modRevision: revision, author } = event.item;
   return {
     revision,
     author,
-    change: { type: 'set', value: { ...createPreview(value, limits.versionBytes), sizeBytes } },
+    change: { type: 'set', value: sealValue(event.item, limits.versionBytes) },
   };
 }

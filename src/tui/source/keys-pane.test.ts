@@ -5,7 +5,7 @@ import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.t
 import { keyColumns, nameOf } from '../lists/keys.ts';
 import type { Action } from '../state/actions.ts';
 import { selectedEntry, shownEntries, shownPage } from '../state/lists.ts';
-import { keysQuery } from '../state/selectors.ts';
+import { keysQuery, maskingOf } from '../state/selectors.ts';
 import { type DashboardState, initialState, withList, withUi } from '../state/state.ts';
 import { createDashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
@@ -23,7 +23,9 @@ it('lists folders first, with short values and the sizes of others', async () =>
     'h:80': '\0',
     'z/1': '',
   });
-  await expect.poll(rows).toEqual(['c: 2 keys', 'z/ 1 key', 'a info', 'b 10.0 KiB', 'h:80 1 B']);
+  await expect
+    .poll(rows)
+    .toEqual(['c: 2 keys   8B', 'z/ 1 key   3B', 'a info', 'b 10.0 KiB', 'h:80 1 B']);
   await expect
     .poll(() => store.getState().folder.latest?.value.entries.map(nameOf))
     .toEqual(['c:2/', 'c:1']);
@@ -79,7 +81,7 @@ it('misses no change in a burst, and catches up in one batch', async () => {
   await expect.poll(() => rows()[2]).toContain('seen');
   for (let at = 0; at < 100; at += 1) context.cluster.store.putAll([['a/1', '']]);
   await client.set('b/1', '');
-  await until('the last change', () => rows().find((row) => row === 'b/ * 1 key'));
+  await until('the last change', () => rows().find((row) => row === 'b/ * 1 key   3B'));
   expect(watch).toHaveBeenCalledTimes(2);
 });
 
@@ -102,8 +104,8 @@ it('highlights a changed folder immediately, then about once per second while ch
   store.subscribe(frames);
   for (let at = 0; at < 100; at += 1) await change(100);
   expect(frames.mock.calls.length).toBeLessThanOrEqual(12);
-  // Only the preview of the folder is read again.
-  expect(range.mock.calls.filter(([{ prefix }]) => prefix !== 'a/')).toEqual([]);
+  // The page is read again for the folder's size, but only once per frame.
+  expect(range.mock.calls.filter(([{ prefix }]) => prefix !== 'a/').length).toBeLessThanOrEqual(12);
   await vi.advanceTimersByTimeAsync(5000);
   expect(rows()).toEqual(['a/ 1 key']);
   await change(250);
@@ -156,7 +158,7 @@ function start(client: SourceClient, filter: string) {
 }
 
 function rowsOf(state: DashboardState): string[] {
-  const columns = keyColumns(keysQuery(state), state.nowMs, 'narrow', 'unicode').slice(0, 3);
+  const columns = keyColumns(keysQuery(state), state.nowMs, 'narrow', maskingOf(state)).slice(0, 3);
   return shownEntries(state).map((entry) =>
     columns.flatMap(({ text }) => text(entry).trim() || []).join(' '),
   );

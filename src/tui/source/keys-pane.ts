@@ -61,11 +61,6 @@ export class KeysPane {
   #total: number | undefined;
   #isCounted = false;
   #isOutdated = false;
-  /**
-   * Whether a key changed inside a listed folder, which requires highlighting the folder's row but not reloading the
-   * page.
-   */
-  #needsHighlight = false;
   readonly #waiting = new Polling();
   /** Aborted when the user requests another page or a refresh. */
   #reload = new AbortController();
@@ -202,14 +197,11 @@ export class KeysPane {
     const wasHit =
       (event.type === 'delete' || event.item.version > 1) && this.#matches(key, event.previous);
     if (!isHit && !wasHit) return;
-    const folders = foldersOf(key);
-    for (const name of [key, ...folders]) this.#noteChange(name);
+    const names = [key, ...foldersOf(key)];
+    for (const name of names) this.#noteChange(name);
     if (isHit !== wasHit) this.#invalidate('count');
-    else if (this.#shown?.has(key) ?? true) this.#invalidate('page');
-    else if (folders.some((folder) => this.#shown?.has(folder))) {
-      this.#needsHighlight = true;
-      this.#waiting.wake();
-    }
+    // A new value also changes the size of its folder.
+    else if (names.some((name) => this.#shown?.has(name) ?? true)) this.#invalidate('page');
   }
 
   #coolDown(startedMs: number, signal: AbortSignal): Promise<void> {
@@ -217,16 +209,12 @@ export class KeysPane {
     return polling.pause(cooldownMs(startedMs, updates.gapMs('keys')), signal);
   }
 
-  /** Waits until the page of keys needs reloading. Meanwhile, highlights folders whose keys change. */
+  /** Waits until the page of keys needs reloading. */
   async #waitUntilOutdated(page: Page, signal: AbortSignal): Promise<void> {
     const isLeased = page.entries.some((entry) => entry.type === 'key' && entry.leaseId !== 0);
     const endMs = performance.now() + (isLeased ? limits.leasedMs : limits.idleMs);
-    while (!this.#isOutdated && !signal.aborted && performance.now() < endMs) {
-      if (this.#needsHighlight) {
-        this.#publish(page, 'soon');
-        await this.#coolDown(performance.now(), signal);
-      } else await this.#waiting.pause(endMs - performance.now(), signal);
-    }
+    while (!this.#isOutdated && !signal.aborted && performance.now() < endMs)
+      await this.#waiting.pause(endMs - performance.now(), signal);
   }
 
   #invalidate(what: 'page' | 'count'): void {
@@ -267,7 +255,6 @@ export class KeysPane {
   }
 
   #publish({ staleSinceMs, revision, wasCurrent, ...page }: Page, when: Urgency): void {
-    this.#needsHighlight = false;
     const entries = page.entries.map((entry) => ({
       ...entry,
       changedAtMs: this.#changed.get(nameOf(entry)),

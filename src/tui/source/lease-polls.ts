@@ -2,8 +2,8 @@ import type { LockTimes } from '../../client/locks/lock-times.ts';
 import { parseLockName, readLocks } from '../../client/locks/read-locks.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
-import { createPreview } from '../../terminal/value-preview.ts';
 import type { LeaseRow, LockRow } from '../lists/leases.ts';
+import { sealValue } from '../lists/sealed.ts';
 import { poll, type SourceClient, type SourceContext } from './source-context.ts';
 
 const limits = {
@@ -50,7 +50,7 @@ export function pollLeases(
         leaseId: item.leaseId,
         lease: byId.get(item.leaseId),
         fencingToken: item.createRevision,
-        value: createPreview(item.value, limits.previewBytes),
+        value: sealValue(item, limits.previewBytes),
       }),
     );
     const hasMoreLeases = all.length === limits.leasesMax;

@@ -7,6 +7,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { newEditor } from '../../terminal/editor/editor-state.ts';
 import { nameOf } from '../lists/keys.ts';
 import { selectedEntry, shownPage } from '../state/lists.ts';
+import { maskingOf } from '../state/selectors.ts';
 import { type DashboardState, initialState } from '../state/state.ts';
 import { createDashboardStore, type DashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
@@ -270,7 +271,9 @@ describe('the keys', () => {
       keys.latest?.value.entries.find((one) => one.type === 'key' && one.key === 'k000'),
     );
     expect(entry).toMatchObject({ value: { sizeBytes: 10_000 } });
-    expect(entry.type === 'key' && entry.value?.head.length).toBe(4096);
+    expect(entry.type === 'key' && entry.value?.show(maskingOf(store.getState())).head.length).toBe(
+      4096,
+    );
   });
 
   it('can be read from the end, in order', async () => {

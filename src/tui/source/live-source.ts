@@ -10,6 +10,7 @@ import type { Subscriptions } from '../state/subscriptions.ts';
 import { ChangeWatch } from './change-watch.ts';
 import { ClientStreams } from './client-streams.ts';
 import { type Addresses, ClusterPoll } from './cluster-poll.ts';
+import { pollGuards } from './guard-polls.ts';
 import { KeyWatch } from './key-watch.ts';
 import { KeysPane } from './keys-pane.ts';
 import { pollLeases } from './lease-polls.ts';
@@ -163,6 +164,8 @@ export class LiveSource {
   #applySubscriptions(): void {
     const context = this.#context;
     const wanted = this.#subscriptionsOf(this.#store.getState());
+    for (const type of ['secrets', 'quotas'] as const)
+      this.#syncPane(type, wanted[type], () => [(own) => pollGuards(context, type, own)]);
     this.#syncPane('keys', wanted.keys, (query) => {
       const pane = new KeysPane(context, query, this.#changedKeys);
       this.#keysPane = pane;

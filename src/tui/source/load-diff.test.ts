@@ -3,6 +3,7 @@ import { nodeForEachTest } from '../../../test/support/cli/command-node.ts';
 import { until } from '../../../test/support/poll.ts';
 import { FakeSourceClient } from '../../../test/support/tui/fake-source-client.ts';
 import { textOf } from '../../terminal/styled-text.ts';
+import { maskingOf } from '../state/selectors.ts';
 import { initialState } from '../state/state.ts';
 import { createDashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
@@ -53,5 +54,7 @@ async function diffAt(revision: number, kind?: 'deletion'): Promise<string[]> {
     ending.abort();
     return running;
   });
-  return until('the diff', () => store.getState().diff.latest?.value.map(textOf));
+  return until('the diff', () =>
+    store.getState().diff.latest?.value(maskingOf(store.getState())).map(textOf),
+  );
 }

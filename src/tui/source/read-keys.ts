@@ -7,7 +7,6 @@ import type {
 } from '../../client/kv-api.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { escapePattern } from '../../shared/keys/key-pattern.ts';
-import { createPreview } from '../../terminal/value-preview.ts';
 import {
   coversKey,
   delimiters,
@@ -17,6 +16,7 @@ import {
   nameOf,
   parseSearch,
 } from '../lists/keys.ts';
+import { sealValue } from '../lists/sealed.ts';
 import { selectedEntry } from '../state/lists.ts';
 import type { FolderQuery } from '../state/subscriptions.ts';
 import type { Page } from './page-cache.ts';
@@ -62,7 +62,7 @@ export async function readKeys(
       {
         ...options,
         ...searchOptions(query),
-        ...(query.layout === 'tree' && delimiters),
+        ...(query.layout === 'tree' && { ...delimiters, sizes: true }),
         consistency,
         keysOnly,
         valueBytesMax: limits.previewBytes,
@@ -135,8 +135,10 @@ async function readInNameOrder(read: Read, { anchor, rows }: KeysQuery): Promise
   // The page is read backward and forward from an anchor key. If that key is inside a folder, both reads return the
   // folder with a partial key count, so merge the two entries.
   const [left, right] = [before?.entries[0], after?.entries[0]];
-  if (left?.type === 'group' && right?.type === 'group' && left.prefix === right.prefix)
-    entries.splice(entries.indexOf(left), 2, { ...left, keys: left.keys + right.keys });
+  if (left?.type === 'group' && right?.type === 'group' && left.prefix === right.prefix) {
+    const bytes = left.bytes && right.bytes && left.bytes + right.bytes;
+    entries.splice(entries.indexOf(left), 2, { ...left, keys: left.keys + right.keys, bytes });
+  }
   return {
     entries,
     earlier: before?.more ?? type === 'from',
@@ -192,7 +194,7 @@ async function withValues(read: Read, page: Page): Promise<Page> {
 
 function toKeyEntry(entry: RangeEntry, { keysOnly }: RangeOptions): KeyEntry {
   if (entry.type === 'group') return entry;
-  const { key, rawKey, value, valueBytes: sizeBytes = value.length } = entry;
+  const { key, rawKey } = entry;
   return {
     type: 'key',
     // Append the raw bytes, because distinct non-UTF-8 keys can decode to the same text.
@@ -201,7 +203,7 @@ function toKeyEntry(entry: RangeEntry, { keysOnly }: RangeOptions): KeyEntry {
 
     expiresAtMs: expiryOf(entry),
     leaseId: entry.leaseId,
-    value: keysOnly ? undefined : { ...createPreview(value, limits.previewBytes), sizeBytes },
+    value: keysOnly ? undefined : sealValue(entry, limits.previewBytes),
     changedAtMs: undefined,
   };
 }

@@ -1,6 +1,7 @@
 import type { AccessClient } from '../../client/administration/access-client.ts';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { GossipClient } from '../../client/administration/gossip-client.ts';
+import type { GuardClient } from '../../client/keys/guard-client.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { backoffMs } from '../../shared/async/backoff.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -31,6 +32,7 @@ export type SourceClient = Pick<
     ClusterClient,
     'status' | 'statusAt' | 'leaderStatus' | 'events' | 'stats' | 'clients' | 'raftLog' | 'nodeInfo'
   >;
+  readonly guards: Pick<GuardClient, 'list' | 'listSecrets'>;
   readonly gossip: Pick<GossipClient, 'members'>;
   readonly access: Pick<AccessClient, 'whoAmI'>;
 };

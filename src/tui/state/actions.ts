@@ -89,6 +89,7 @@ export type UiAction =
   | { readonly type: 'wideToggled' | 'zoomToggled' | 'mouseToggled' }
   | { readonly type: 'matchStepped'; readonly by: 1 | -1 }
   | { readonly type: 'valuesToggled' }
+  | { readonly type: 'secretsRevealed'; readonly isRevealed: boolean }
   | { readonly type: 'keysLayoutToggled' }
   | { readonly type: 'prefixEntered'; readonly prefix: string }
   /** Moves to the parent folder. */

@@ -1,9 +1,11 @@
+import type { Secrets } from '../../shared/guards/secrets.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { joinCommands, quoteWord } from '../../terminal/shell-words.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { valueDiff } from '../../terminal/value-diff.ts';
 import { findJsonDefect } from '../../terminal/value-lines.ts';
 import type { NodeRow } from '../lists/nodes.ts';
+import { type Sealed, sealLines } from '../lists/sealed.ts';
 
 /**
  * A change triggered by a shortcut, expressed as a REPL command that the user confirms and then sees in the console.
@@ -13,10 +15,12 @@ export interface Change {
   /** The label of the confirm button. Defaults to the title's first word. */
   readonly button?: string;
   readonly command: string;
+  /** The command as the console shows it, if it contains a value. */
+  readonly echo?: (secrets: Secrets) => string;
   /** A read-only command that previews the change's impact. */
   readonly previewCommand?: string | undefined;
   /** The impact, if it is known without a command. */
-  readonly preview?: readonly Line[];
+  readonly preview?: Sealed<readonly Line[]>;
   /** The revision that the change undoes, of which it may cover only one key. */
   readonly undoes?: number;
   /** Confirms the success of a command that prints nothing. */
@@ -49,15 +53,17 @@ export function setKey(
   const isNew = revision === undefined;
   const flags = isNew ? '--if-absent' : `--if-rev ${revision} --keep-ttl`;
   const after = Buffer.from(value);
+  const commandFor = (...words: string[]): string => `set ${flags} -- ${joinCommands([words])}`;
   const defect = stored && findJsonDefect(stored, after);
   return {
     title: `${isNew ? 'Create' : 'Set'} ${key}`,
-    preview: [
+    preview: sealLines([key], (secrets) => [
       ...(defect ? [plain(`The value is no longer valid JSON: ${defect}`, 'bad')] : []),
-      ...valueDiff(stored, after),
-    ],
-    command: `set ${flags} -- ${joinCommands([[key, value]])}`,
-    retry: `set ${flags} -- ${joinCommands([[`~/${key}`, value]])}`,
+      ...valueDiff(...secrets.maskChange(key, stored, after)),
+    ]),
+    command: commandFor(key, value),
+    echo: (secrets) => commandFor(key, Buffer.from(secrets.mask(key, after)).toString()),
+    retry: commandFor(`~/${key}`, value),
     selectAfter: isNew ? key : undefined,
   };
 }

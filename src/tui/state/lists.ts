@@ -16,6 +16,7 @@ import { timelineColumns } from '../timeline/entry-text.ts';
 import {
   clusterOffsetMs,
   keysQuery,
+  maskingOf,
   shownAtMs,
   shownCluster,
   shownTimeline,
@@ -55,6 +56,7 @@ export function buildList(state: DashboardState, view: ListView): List {
   const stepMs = clusterOffsetMs(state);
   const leasesAtMs = Math.min(nowMs, readAtMs(state, 'leases'));
   const { leases, locks } = state.leases.latest?.value ?? {};
+  const masking = showsValues(state) ? maskingOf(state) : undefined;
   const clients = state.clients.latest?.value;
   const list = <Row>(
     rows: readonly Row[] | undefined,
@@ -96,13 +98,13 @@ export function buildList(state: DashboardState, view: ListView): List {
     case 'changes':
       return list(
         state.changes.latest?.value.rows,
-        changeColumns(revisionTimeLookup(state), nowMs + stepMs, showsValues(state)),
+        changeColumns(revisionTimeLookup(state), nowMs + stepMs, masking),
         changeId,
       );
     case 'leases':
       return list(leases, leaseColumns(leasesAtMs), ({ id }) => `${id}`);
     case 'locks':
-      return list(locks, lockColumns(leasesAtMs, stepMs, showsValues(state)), ({ key }) => key);
+      return list(locks, lockColumns(leasesAtMs, stepMs, masking), ({ key }) => key);
     case 'clients':
       return list(clients?.rows, clientColumns, ({ id }) => id, clients?.total);
   }
@@ -158,13 +160,16 @@ function withoutHiddenValues(
   return entries.map((entry) => (entry.type === 'key' ? { ...entry, value: undefined } : entry));
 }
 
+export function keysPaneOf({ ui }: DashboardState): 'narrow' | 'wide' {
+  return ui.size.columns >= 120 ? 'wide' : 'narrow';
+}
+
 function keyColumnsAt(state: DashboardState, prefix: string): readonly Column<KeyEntry>[] {
-  const pane = state.ui.size.columns >= 120 ? 'wide' : 'narrow';
   return keyColumns(
-    { ...keysQuery(state), prefix },
+    { ...keysQuery(state), prefix, quotas: state.quotas.latest?.value },
     readAtMs(state, 'keys'),
-    pane,
-    state.setup.charset,
+    keysPaneOf(state),
+    maskingOf(state),
   );
 }
 

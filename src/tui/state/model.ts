@@ -1,8 +1,9 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { Finding } from '../../client/health/finding.ts';
+import type { Quotas } from '../../client/keys/guard-client.ts';
 import type { Author } from '../../client/kv-api.ts';
+import type { Secrets } from '../../shared/guards/secrets.ts';
 import type { Line } from '../../terminal/styled-text.ts';
-import type { ValuePreview } from '../../terminal/value-preview.ts';
 import type { WatchedChanges } from '../lists/changes.ts';
 import type { Clients } from '../lists/clients.ts';
 import type { EventRow } from '../lists/events.ts';
@@ -10,6 +11,7 @@ import type { KeyEntry, KeysPage } from '../lists/keys.ts';
 import type { Leases } from '../lists/leases.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import type { PeerRow } from '../lists/peers.ts';
+import type { Sealed, SealedValue } from '../lists/sealed.ts';
 
 /**
  * The dashboard's data model. Fields ending in `AtMs` are times by `steadyTimeMs`. Strings are unescaped and
@@ -37,7 +39,9 @@ export interface Parts {
   readonly nodeDetail: { readonly id: string; readonly info: mokv.v1.NodeInfoResponse };
   readonly keyDetail: KeyDetail;
   /** The diff of the change open in `ui.detail`, not yet wrapped. */
-  readonly diff: readonly Line[];
+  readonly diff: Sealed<readonly Line[]>;
+  readonly secrets: Secrets;
+  readonly quotas: Quotas;
 }
 
 export type Part = keyof Parts;
@@ -147,7 +151,7 @@ export interface KeyDetail {
   /** Undefined when the key does not exist. */
   readonly item:
     | {
-        readonly value: ValuePreview;
+        readonly value: SealedValue;
         readonly createRevision: number;
         readonly revision: number;
         readonly version: number;
@@ -163,6 +167,6 @@ export interface KeyVersion {
   readonly revision: number;
   readonly author?: Author | undefined;
   readonly change:
-    | { readonly type: 'set'; readonly value: ValuePreview }
+    | { readonly type: 'set'; readonly value: SealedValue }
     | { readonly type: 'deleted' | 'expired' };
 }

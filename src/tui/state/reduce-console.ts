@@ -1,6 +1,7 @@
 import { folderLabel } from '../../terminal/folder-label.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { wrapSpans } from '../../terminal/value-lines.ts';
+import { fitMask } from '../lists/sealed.ts';
 import type { Action, Reducers } from './actions.ts';
 import { type ConsoleRow, type ConsoleState, type DashboardState, withUi } from './state.ts';
 
@@ -17,7 +18,10 @@ const limits = {
 export const consoleReducers = {
   commandStarted: (state, { line, folder }) =>
     withConsole(withUi(state, { notice: undefined }), {
-      rows: trimRows([...state.ui.console.rows, { line: commandLine(line, folder), route: [] }]),
+      rows: trimRows([
+        ...state.ui.console.rows,
+        { line: fitMask(commandLine(line, folder), state.setup.charset), route: [] },
+      ]),
       activity: 'running',
       scroll: undefined,
       isCollapsed: false,
@@ -107,7 +111,9 @@ function wrapRows(state: DashboardState, lines: readonly Line[]): readonly Conso
   const available = { width: consoleColumns(state), charset: state.setup.charset };
   return lines
     .slice(-limits.rowsMax)
-    .flatMap((one) => wrapSpans(one, available).map((line) => ({ line })));
+    .flatMap((one) =>
+      wrapSpans(fitMask(one, available.charset), available).map((line) => ({ line })),
+    );
 }
 
 export function lastCommand(rows: readonly ConsoleRow[]): number {

@@ -14,7 +14,8 @@ export const dialogReducers = {
     // name.
     const unconfirmed = state.ui.prompt === undefined ? 'cancel' : 'none';
     const choice = state.setup.isProduction || change.opensEditor ? 'confirm' : unconfirmed;
-    const preview = change.previewCommand === undefined ? (change.preview ?? []) : undefined;
+    const preview =
+      change.previewCommand === undefined ? (change.preview ?? (() => [])) : undefined;
     return withUi(state, {
       dialog: {
         type: 'confirm',

@@ -24,8 +24,10 @@ export const listReducers = {
   },
   valuesToggled: (state) => {
     const values = state.ui.keys.values === 'hidden' ? 'shown' : 'hidden';
-    return withUi(state, { keys: { ...state.ui.keys, values } });
+    return withUi(state, { keys: { ...state.ui.keys, values }, revealsSecrets: false });
   },
+  secretsRevealed: (state, { isRevealed }) =>
+    withUi(state, { keys: { ...state.ui.keys, values: 'shown' }, revealsSecrets: isRevealed }),
 } satisfies Partial<Reducers>;
 
 /** Moves to the parent folder and selects the folder just left. Does nothing at the root. */

@@ -128,7 +128,7 @@ function withWatchesCurrentAt(atMs: number, state: DashboardState): DashboardSta
  * first response.
  */
 function isFrozenList(state: DashboardState, part: Part): boolean {
-  const isList = ['raft', 'changes', 'leases', 'clients'].includes(part);
+  const isList = ['raft', 'changes', 'leases', 'clients', 'quotas'].includes(part);
   return isList && state.ui.position.type === 'frozen' && state[part].latest !== undefined;
 }
 

@@ -1,6 +1,8 @@
+import { Secrets } from '../../shared/guards/secrets.ts';
 import type { EventRow } from '../lists/events.ts';
 import { type KeysQuery, parseSearch } from '../lists/keys.ts';
 import type { Condition } from '../lists/nodes.ts';
+import type { Masking } from '../lists/sealed.ts';
 import type { TimelineEntry } from '../timeline/entry.ts';
 import { buildTimeline } from '../timeline/timeline.ts';
 import type { ClusterState, KeyVersion } from './model.ts';
@@ -133,6 +135,18 @@ export function hasChosenNode({ ui: { view, detail, lists } }: DashboardState): 
 
 export function showsValues({ ui }: DashboardState): boolean {
   return ui.keys.values === 'shown';
+}
+
+const everyKey = new Secrets(() => true);
+
+/** Every value is a secret until a node has answered the request for the guards, because keys may arrive first. */
+export function secretsOf({ secrets }: DashboardState): Secrets {
+  return secrets.latest?.value ?? everyKey;
+}
+
+export function maskingOf(state: DashboardState): Masking {
+  const secrets = state.ui.revealsSecrets ? Secrets.revealed : secretsOf(state);
+  return { secrets, charset: state.setup.charset };
 }
 
 export function hasConsoleFocus({ ui }: DashboardState): boolean {

@@ -6,6 +6,7 @@ import type { Charset } from '../../terminal/terminal-text.ts';
 import type { ValueFormat } from '../../terminal/value-preview.ts';
 import type { ChangeRow, WatchQuery } from '../lists/changes.ts';
 import type { KeysQuery } from '../lists/keys.ts';
+import type { Sealed } from '../lists/sealed.ts';
 import type { Change } from './changes.ts';
 import type { ClusterState, Resource, Resources } from './model.ts';
 
@@ -89,6 +90,7 @@ interface UiState {
   readonly loadNodeId: string | undefined;
   readonly lists: Readonly<Record<ListView, ListState>>;
   readonly keys: KeysUi;
+  readonly revealsSecrets: boolean;
   /** The watch shown in the Changes view. A pinned watch also appears in the other views. */
   readonly watch: (WatchQuery & { readonly isPinned: boolean }) | undefined;
   readonly wide: boolean;
@@ -194,7 +196,7 @@ export interface Confirmation {
 export interface Offer {
   readonly change: Change;
   /** The change's impact. Undefined until its dry run has finished. */
-  readonly preview: readonly Line[] | undefined;
+  readonly preview: Sealed<readonly Line[]> | undefined;
 }
 
 export function shownOffer({ offers, offered }: Confirmation): Offer {
@@ -305,6 +307,8 @@ export function initialState({
     nodeDetail: emptyResource,
     keyDetail: emptyResource,
     diff: emptyResource,
+    secrets: emptyResource,
+    quotas: emptyResource,
     ui: {
       view: setup.host === 'dev' ? 'nodes' : 'keys',
       size,
@@ -328,6 +332,7 @@ export function initialState({
         anchor: { type: 'first' },
         values: setup.isProduction ? 'hidden' : 'shown',
       },
+      revealsSecrets: false,
       watch: undefined,
       wide: false,
       isZoomed: false,

@@ -252,7 +252,7 @@ describe('keys', () => {
 it('a change receives its preview only while its own dialog is open', () => {
   const change = { title: 'Remove n3', command: 'member remove n3' };
   const asked = played(state, { type: 'changeProposed', change });
-  const offer = { change, preview: [plain('2 voters then')] };
+  const offer = { change, preview: () => [plain('2 voters then')] };
   expect(played(asked, { type: 'offersLoaded', offers: [offer] }).ui.dialog).toMatchObject({
     offers: [offer],
   });

@@ -11,6 +11,8 @@ import type { DashboardState, OpenChange } from './state.ts';
 export interface Subscriptions {
   readonly keys?: KeysQuery | undefined;
   readonly folder?: FolderQuery | undefined;
+  readonly secrets?: boolean;
+  readonly quotas?: boolean;
   readonly raft?: boolean;
   readonly changes?: WatchQuery | undefined;
   readonly leases?: boolean;
@@ -51,6 +53,8 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
         ? { prefix: entry.prefix, rows: query.rows, values: query.values, consistency }
         : undefined,
     keys: hasPreview ? query : undefined,
+    secrets: true,
+    quotas: hasPreview,
     raft: view === 'raft',
     changes: watch && { prefix, fromRevision, since },
     leases: view === 'leases' || view === 'locks',

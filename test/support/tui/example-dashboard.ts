@@ -1,9 +1,10 @@
 import { mokv } from '../../../src/api/gen/messages.js';
-import type { ValuePreview } from '../../../src/terminal/value-preview.ts';
+import { Secrets } from '../../../src/shared/guards/secrets.ts';
 import type { EventRow } from '../../../src/tui/lists/events.ts';
 import type { KeyEntry } from '../../../src/tui/lists/keys.ts';
 import type { NodeRow } from '../../../src/tui/lists/nodes.ts';
 import type { PeerRow } from '../../../src/tui/lists/peers.ts';
+import { type SealedValue, sealValue } from '../../../src/tui/lists/sealed.ts';
 import type { Update } from '../../../src/tui/state/actions.ts';
 import type { ClusterState, LoadBucket } from '../../../src/tui/state/model.ts';
 import { type DashboardState, initialState, type Setup } from '../../../src/tui/state/state.ts';
@@ -35,6 +36,8 @@ export function exampleDashboard({
   });
   const earlier = arrive(begun, exampleNowMs - 30_000, [
     { type: 'connected' },
+    { type: 'secrets', value: Secrets.builtIn },
+    { type: 'quotas', value: new Map([['cfg/', { quotaBytes: 10_240, usedBytes: 9500 }]]) },
     {
       type: 'cluster',
       value: { ...exampleCluster, atMs: exampleNowMs - 30_000, commitIndex: 47_100 },
@@ -390,8 +393,8 @@ function exampleBuckets(perSecond: number): readonly LoadBucket[] {
 }
 
 const exampleEntries: readonly KeyEntry[] = [
-  { type: 'group', prefix: 'cfg/', keys: 214 },
-  { type: 'group', prefix: 'users/', keys: 19_897 },
+  { type: 'group', prefix: 'cfg/', keys: 214, bytes: 9500 },
+  { type: 'group', prefix: 'users/', keys: 19_897, bytes: 3_400_000 },
   exampleKey('greeting', 48_213, 'hello, wide 値 and \x1b[31mred'),
   exampleKey('lock\n', 48_001, '{"owner":"n1"}', exampleNowMs + 30_000),
   exampleKey('zero', 12, ''),
@@ -414,7 +417,6 @@ function exampleKey(
   };
 }
 
-function previewOf(text: string): ValuePreview {
-  const head = new TextEncoder().encode(text);
-  return { head, sizeBytes: head.length };
+function previewOf(text: string): SealedValue {
+  return sealValue({ key: '', value: Buffer.from(text) }, Number.POSITIVE_INFINITY);
 }

@@ -1,4 +1,5 @@
 import { mokv } from '../../../src/api/gen/messages.js';
+import type { ListedGuard } from '../../../src/client/keys/guard-client.ts';
 import type {
   ContactListeners,
   HistoryMessage,
@@ -8,6 +9,7 @@ import type {
   WatchMessage,
 } from '../../../src/client/kv-api.ts';
 import { MokvError } from '../../../src/shared/errors.ts';
+import { withBuiltIn } from '../../../src/shared/guards/guard.ts';
 import { compilePattern } from '../../../src/shared/keys/key-pattern.ts';
 import type { SourceClient } from '../../../src/tui/source/source-context.ts';
 import { completeStatus } from '../client/complete-status.ts';
@@ -68,6 +70,7 @@ export class FakeSourceClient implements SourceClient {
   readonly keys = new Map<string, Item>();
   readonly past: Item[] = [];
   readonly granted: LeaseInfo[] = [];
+  readonly listedGuards: ListedGuard[] = [];
   pool: mokv.v1.IMembersResponse;
   /** Each call, with its argument. */
   readonly asked: string[] = [];
@@ -141,6 +144,17 @@ export class FakeSourceClient implements SourceClient {
         configuration: { 'rpc-port': '8400', 'data-dir': '/d' },
         log: ['started'],
       });
+    },
+  };
+
+  readonly guards: SourceClient['guards'] = {
+    list: async (call = {}) => {
+      await this.#answer('guards', '', call);
+      return this.listedGuards;
+    },
+    listSecrets: async (call = {}) => {
+      await this.#answer('secrets', '', call);
+      return withBuiltIn(this.listedGuards);
     },
   };
 

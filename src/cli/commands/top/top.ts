@@ -48,6 +48,7 @@ const flags = [
   flag('--view <name>', 'open this view; only clients can also be printed').choices(views),
   flag('--write', 'start in write mode (W), which enables shortcuts that make changes'),
   flag('--read-only', 'disallow all changes, including typed commands').conflicts('write'),
+  flag('--reveal', 'start with secrets shown (toggle with v)'),
   flag('--ascii', 'draw with ASCII only'),
   flag('--no-mouse', 'disable mouse capture (toggle with M)'),
 ];
@@ -149,6 +150,7 @@ async function createStore(run: Run<typeof flags>): Promise<DashboardStore> {
       writes: options.readOnly ? 'forbidden' : options.write ? 'on' : 'off',
     }),
   );
+  if (options.reveal) store.dispatch({ type: 'secretsRevealed', isRevealed: true });
   // Choosing a view also starts what it needs, such as the watch of Changes.
   if (options.view) store.dispatch({ type: 'viewChosen', view: options.view });
   return store;
