@@ -8,6 +8,7 @@ import { until } from '../support/poll.ts';
 import { KeyCluster, statesMatch } from '../support/processes/key-cluster.ts';
 import { KeyLoad } from '../support/processes/key-load.ts';
 import { currentProgram, type NodeProcess } from '../support/processes/mokv-process.ts';
+import { connectAsRoot } from '../support/processes/node-clusters.ts';
 import {
   hasReleased,
   newestRelease,
@@ -134,8 +135,12 @@ function manualUpgrades(): void {
       const long = JSON.stringify({ long: Array.from({ length: 4096 }, () => 'v') });
       await sendLongTransaction(other);
       expect(await client.recordsValueTypes()).toBe(false);
-      await expectOnlyBuiltInGuards(client);
-      await expect(createGuards(client)).rejects.toMatchObject({ code: 'UNIMPLEMENTED' });
+      await using ofUpgraded = await connectAsRoot(other);
+      await expectOnlyBuiltInGuards(ofUpgraded);
+      await expect(createGuards(ofUpgraded)).rejects.toMatchObject({
+        code: 'UNIMPLEMENTED',
+        message: 'not all cluster members support guards',
+      });
       await client.set('typed', '1', { valueType: 'string' });
       const applied = await other.run(['apply', '-'], { stdin: long });
       expect(applied.code, applied.stderr).toBe(0);
