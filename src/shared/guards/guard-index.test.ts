@@ -8,14 +8,14 @@ import { GuardIndex } from './guard-index.ts';
 const textFrom = (...parts: string[]) =>
   fc.array(fc.constantFrom(...parts), { minLength: 1, maxLength: 5 }).map((all) => all.join(''));
 
-it('finds the same guards as testing each one, for keys as text and as bytes', () => {
+it('finds the same guards as testing each one, for keys as text and as bytes', async () => {
   const name = fc.oneof(
     textFrom('a', 'é', '😀', '/').map((text) => `${text}/`),
     textFrom('a', 'é', '😀', '/a', '*', '?', '[aé]', '\\*'),
   );
   const key = textFrom('a', 'A', 'é', '😀', '/', '*');
   let found = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(name, { minLength: 10 }), key, (names, text) => {
       const guards = names.map((one) => ({ name: one }));
       const expected = names.filter((one) => compilePattern(one.replace(/\/$/, '/*'))(text));

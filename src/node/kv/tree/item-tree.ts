@@ -1,5 +1,4 @@
 import type { ByteString } from '../../../shared/keys/byte-string.ts';
-import { sum } from '../../../shared/sum.ts';
 import type { KeyRange } from '../key-range.ts';
 import {
   findItemIndex,
@@ -85,22 +84,23 @@ export function bytesIn(root: TreeNode, { start, end }: KeyRange): number {
 }
 
 function bytesBefore(node: TreeNode, key: ByteString): number {
-  if (isLeaf(node)) {
-    const slots = node.slots.slice(0, lowerBound(node, key));
-    return sum(slots, (slot) => summaryOfShape(node.page.shapeAt(slot)).bytes);
-  }
-  const index = findChildIndex(node, key);
-  const before = sum(node.children.slice(0, index), ({ bytes }) => bytes);
-  return before + bytesBefore(childAt(node, index), key);
+  const index = isLeaf(node) ? lowerBound(node, key) : findChildIndex(node, key);
+  if (isLeaf(node) && index === node.size) return node.bytes;
+  let bytes = isLeaf(node) ? 0 : bytesBefore(childAt(node, index), key);
+  for (let at = 0; at < index; at += 1) bytes += bytesAt(node, at);
+  return bytes;
+}
+
+function bytesAt(node: TreeNode, index: number): number {
+  if (!isLeaf(node)) return childAt(node, index).bytes;
+  const { keyBytes, valueBytes } = node.page.shapeAt(node.slots[index] as Slot);
+  return keyBytes + valueBytes;
 }
 
 /** Returns the key that holds a byte, counting keys and values in order. `offset` must be below `node.bytes`. */
 export function keyAtByte(node: TreeNode, offset: number): ByteString {
-  const sizes = isLeaf(node)
-    ? node.slots.map((slot) => summaryOfShape(node.page.shapeAt(slot)).bytes)
-    : node.children.map(({ bytes }) => bytes);
   let [index, left] = [0, offset];
-  for (; left >= (sizes[index] as number); index += 1) left -= sizes[index] as number;
+  for (; left >= bytesAt(node, index); index += 1) left -= bytesAt(node, index);
   return isLeaf(node) ? keyOf(itemAt(node, index)) : keyAtByte(childAt(node, index), left);
 }
 

@@ -5,7 +5,7 @@ import { seededRandom, testSeed } from '../../../../test/support/seeded-random.t
 import { type ByteString, byteStringOfText, bytesOf } from '../../../shared/keys/byte-string.ts';
 import { ItemsReader } from '../snapshot/snapshot-items.ts';
 import type { ItemEntry } from './item-range.ts';
-import { leavesOf } from './item-tree.ts';
+import { bytesIn, leavesOf } from './item-tree.ts';
 import { type Item, Items } from './items.ts';
 import { KeyRecord } from './key-record.ts';
 import { keyOf, pack, unpack } from './packed-item.ts';
@@ -204,6 +204,9 @@ function expectContent({ items, model }: Modelled, random: () => number): void {
   const between = entries.filter(([key]) => start <= key && key < end);
   expect([items.get(start), items.count(start, end)]).toEqual([model[at], between.length]);
   expectSame(items.entries(start, end), between);
+  expect(bytesIn(items.root, { start, end })).toBe(
+    between.reduce((sum, [key, { value }]) => sum + key.length + value.length, 0),
+  );
   const dueMs = Math.min(2e12, ...between.map(([, item]) => item.expiresAtMs || 2e12));
   const overdue = [dueMs - 1, dueMs].map((timeMs) => items.hasOverdue(start, end, timeMs));
   expect(overdue).toEqual([false, dueMs < 2e12]);

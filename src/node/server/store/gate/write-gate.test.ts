@@ -138,7 +138,7 @@ describe('a quota', () => {
     expect(leader.write(rename('p/b'), rename('p/c'))).toEqual(['txn', 'quota']);
   });
 
-  it('is never passed, whatever is in flight', () => {
+  it('is never passed, whatever is in flight', async () => {
     const key = fc.constantFrom('p/a', 'p/b', 'p/c/d', 'p/c/e', 'q');
     const write = fc.oneof(
       {
@@ -158,7 +158,7 @@ describe('a quota', () => {
     const command = fc.oneof(write, branching(fc.oneof(write, write, branching(write))));
     const steps = fc.array(fc.tuple(command, fc.nat(2)), { minLength: 20, maxLength: 40 });
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 20, max: 120 }), steps, (quota, all) => {
         const leader = withQuota(quota).force(sized('p/a', 40), sized('p/c/d', 30));
         const usage = () => leader.store.bytesIn(rangeOfPrefix(keyOf('p/')));
