@@ -38,6 +38,8 @@ const words: Readonly<Record<string, string>> = {
   'role grant': 'a --admin',
   'role revoke': 'a --admin',
   'user issue': 'a --out -',
+  'guard set': 'a --secret',
+  'guard remove': 'a -y',
   'retention set': 'a --versions 2',
   'retention remove': 'a -y',
   'retention purge': 'a -y',

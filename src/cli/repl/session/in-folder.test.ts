@@ -52,7 +52,7 @@ const leaves = (
 const noPaths = new Set(
   `a action addr b bytes command context dir duration etcd file files format how id index kind
   lease level list n name name=value names new node nodes number numbers old path payload
-  percent revision role seconds shell statefulset step text time token-id user value when who
+  percent revision role seconds shell size statefulset step text time token-id user value when who
   words`.split(/\s+/),
 );
 
