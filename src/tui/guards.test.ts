@@ -42,10 +42,10 @@ it("shows a folder's current size and its quota, highlighted from 90%", async ()
   await node.kv.guards.set('pay/', { quotaBytes: 100 });
   await node.kv.set('pay/a', 'x'.repeat(84));
   const at = await open(80);
-  await at.shows('1 key  89 B  quota 89% of 100 B');
+  await at.shows('quota: 89% of 100 B');
   expect(at.terminal.styledText()).not.toMatch(/⟦5\w*: *89%⟧/);
   await node.kv.set('pay/a', 'x'.repeat(85));
-  expect(await at.shows('1 key  90 B  quota 90% of 100 B')).toMatch(/pay\/ .*1 key +90B +90%/);
+  expect(await at.shows('quota: 90% of 100 B')).toMatch(/pay\/ .*1 key +90B +90%/);
   expect(at.terminal.styledText()).toMatch(/⟦5\w*: *90%⟧/);
 });
 
@@ -80,7 +80,7 @@ it('masks a value on a frozen screen when it gets a guard', async () => {
 it('copies and edits the real value, and keeps it out of the console', async () => {
   await node.kv.set('password', 'hunter2');
   const at = await open();
-  await at.shows('7 B masked');
+  expect(await at.shows('7 B masked')).toContain('console  v reveal');
   await at.press('v');
   expect(await at.shows('hunter2')).toContain('REVEALED');
   await at.press('i');

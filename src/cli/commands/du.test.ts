@@ -12,7 +12,7 @@ it('lists the folders, largest first, with their quotas and a total', async () =
   await node.kv.guards.set('pay/', { quotaBytes: 1024 });
   expect((await node.run('du -o table')).stdout).toBe(
     `FOLDER         KEYS  SIZE   RETAINED  QUOTA    USED
-pay/           3     250 B  0 B       1.0 KiB  24 %
+pay/           3     250 B  0 B       1.0 KiB  24%
 (direct keys)  1     20 B   0 B       -        -
 a/             1     10 B   0 B       -        -
 (total)        5     280 B  0 B       -        -

@@ -1,8 +1,8 @@
-import { type Quota, type Quotas, quotasOf } from '../../client/keys/guard-client.ts';
+import { percentUsed, type Quota, type Quotas, quotasOf } from '../../client/keys/guard-client.ts';
 import { underPrefix } from '../../client/keys/key-range.ts';
 import { largestFirst, type Usage, type UsageReport } from '../../client/keys/read-range.ts';
 import { hasCode } from '../../shared/failures.ts';
-import { count, formatBytes, formatShare } from '../../shared/text/quantity.ts';
+import { count, formatBytes } from '../../shared/text/quantity.ts';
 import { treePrefix } from '../../trees/tree-prefix.ts';
 import { warnIfRestricted } from '../advice/restricted-reads.ts';
 import { consistencyFlags, withReadClient } from '../framework/arguments/consistency-option.ts';
@@ -84,7 +84,7 @@ async function du(run: Run<typeof flags>, path: string | undefined = ''): Promis
       format(row.bytes),
       format(row.retainedBytes),
       quota ? format(quota.quotaBytes) : '-',
-      quota ? formatShare(quota.usedBytes / quota.quotaBytes) : '-',
+      quota ? percentUsed(quota) : '-',
     ],
     record: ({ retainedBytes, quota, ...row }) => ({
       ...row,

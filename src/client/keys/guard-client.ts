@@ -148,6 +148,11 @@ export function quotasOf(guards: readonly ListedGuard[]): Quotas {
   return new Map(limited.map((guard) => [prefixOfGuard(guard.name), guard]));
 }
 
+/** @internal Rounds down, so that it reaches 90% together with the warning. */
+export function percentUsed({ usedBytes, quotaBytes }: Quota): string {
+  return `${Math.floor((100 * usedBytes) / quotaBytes)}%`;
+}
+
 function toListedGuard({ guard, usedBytes, retainedBytes }: mokv.v1.IListedGuard): ListedGuard {
   const rules = readGuard(guard ?? {});
   const builtIn = isBuiltIn(rules.name);

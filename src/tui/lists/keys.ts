@@ -1,4 +1,4 @@
-import type { Quota, Quotas } from '../../client/keys/guard-client.ts';
+import { percentUsed, type Quota, type Quotas } from '../../client/keys/guard-client.ts';
 import { quotaWarningShare } from '../../shared/guards/guard.ts';
 import { formatAge, formatBytes, formatCount, formatSize } from '../../shared/text/quantity.ts';
 import type { Tone } from '../../terminal/styled-text.ts';
@@ -199,10 +199,9 @@ export function coversKey(entry: KeyEntry, name: string): boolean {
   return name.endsWith(delimiters.softDelimiter) ? own.startsWith(name) : own === name;
 }
 
-/** Rounds down, so that the number reaches 90 together with the highlight. */
 export function quotaText(quota: Quota | undefined, pane: 'narrow' | 'wide'): string {
   if (quota === undefined) return '';
-  const percent = `${Math.floor((100 * quota.usedBytes) / quota.quotaBytes)}%`;
+  const percent = percentUsed(quota);
   return pane === 'wide' ? `${percent} of ${formatBytes(quota.quotaBytes)}` : percent;
 }
 

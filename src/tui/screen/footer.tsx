@@ -1,7 +1,8 @@
 import { Box, Spacer } from 'ink';
 import type { ReactNode } from 'react';
 import { type Line, plain } from '../../terminal/styled-text.ts';
-import { hasChosenNode, interruptVerb, showsValues } from '../state/selectors.ts';
+import { selectedEntry } from '../state/lists.ts';
+import { hasChosenNode, interruptVerb, maskingOf, showsValues } from '../state/selectors.ts';
 import type { DashboardState, Purpose, View } from '../state/state.ts';
 import { timeOrRevisionHint, ttlHint } from '../state/time-or-revision.ts';
 import { InputLine } from './input-line.tsx';
@@ -145,17 +146,26 @@ function hintsOf(state: DashboardState): readonly [hints: Hints, ways: Hints] {
 }
 
 function screenHints(state: DashboardState): Hints {
-  const { isZoomed, detail, watch, writes, revealsSecrets } = state.ui;
+  const { isZoomed, detail, watch, writes } = state.ui;
+  const hint = valuesHint(state);
   return [
     isZoomed ? 'Z unzoom' : [],
     detail?.search ? 'n/N next/previous' : [],
-    showsValues(state) ? [] : 'v values',
-    revealsSecrets ? 'v mask' : [],
+    hint ?? [],
     writes === 'off' ? 'W write' : [],
-    paneHints(state).filter((hint) => !(watch?.isPinned && hint === 'w watch')),
-    showsValues(state) && !revealsSecrets ? 'v reveal' : [],
+    paneHints(state).filter((one) => !(watch?.isPinned && one === 'w watch')),
+    hint === undefined ? 'v reveal' : [],
     isZoomed ? [] : 'Z zoom',
   ].flat();
+}
+
+/** Returns the hint for `v` if it is important enough to come first. */
+function valuesHint(state: DashboardState): string | undefined {
+  if (!showsValues(state)) return 'v values';
+  if (state.ui.revealsSecrets) return 'v mask';
+  const entry = state.ui.view === 'keys' ? selectedEntry(state) : undefined;
+  const isMasked = entry?.type === 'key' && entry.value?.show(maskingOf(state)).isMasked;
+  return isMasked ? 'v reveal' : undefined;
 }
 
 function quitHint({ setup }: DashboardState): string {

@@ -88,9 +88,9 @@ function folderFacts(
   { prefix, keys, bytes }: KeyEntry & { type: 'group' },
 ): Line {
   const quota = quotas.latest?.value.get(prefix);
+  if (quota) return plain(` quota: ${quotaText(quota, 'wide')} `, quotaTone(quota));
   const size = bytes === undefined ? '' : `  ${formatBytes(bytes)}`;
-  const share = quota ? `  quota ${quotaText(quota, 'wide')}` : '';
-  return plain(` ${count(keys, 'key')}${size}${share} `, quotaTone(quota));
+  return plain(` ${count(keys, 'key')}${size} `, 'dim');
 }
 
 type KeyMetadata = Pick<
@@ -106,7 +106,7 @@ export function formatKeyMetadata(
 ): readonly string[] {
   const nowMs = readAtMs(state, part);
   const shown = value?.show(maskingOf(state));
-  const kind = shown?.isMasked ? 'masked (v)' : shown && resolveValueFormat(shown, format);
+  const kind = shown?.isMasked ? 'masked' : shown && resolveValueFormat(shown, format);
   const ttl =
     expiresAtMs === undefined ? [] : [`ttl ${formatTtl(Math.max(expiresAtMs - nowMs, 0))}`];
   return [

@@ -3,8 +3,12 @@ import { hasCode } from '../../shared/failures.ts';
 import { Secrets } from '../../shared/guards/secrets.ts';
 import { poll, type SourceContext } from './source-context.ts';
 
-/** Independent of the refresh interval, which can be an hour. */
-const limits = { pollMs: 2000 } as const;
+const limits = {
+  /** Independent of the refresh interval, which can be an hour. */
+  pollMs: 2000,
+  /** An older node logs every call that it doesn't know, and has no guards until it is upgraded. */
+  unsupportedMs: 10_000,
+} as const;
 
 /**
  * Fetches the secret guards, which any node can serve, or the quotas and their usage, which need a leader.
@@ -27,5 +31,6 @@ export async function pollGuards(
     });
     updates.add({ type, value: new Secrets(guards) }, when);
   });
-  return waitMs && limits.pollMs;
+  const isUnsupported = hasCode(getState()[type].failure?.cause, 'UNIMPLEMENTED');
+  return waitMs && (isUnsupported ? limits.unsupportedMs : limits.pollMs);
 }

@@ -99,9 +99,9 @@ export async function walk(
     : planSearch(listing, options);
   const groups = new Groups(listing.permission.range, entries, options, encoder);
   const slices = listing.pacer.slices('bulk');
+  const { match, valueContains } = options;
   const pause: Pause = (keys, { keyBytes, valueBytes }) => {
-    const comparisons =
-      keyBytes * (options.match?.length ?? 0) + (options.valueContains ? valueBytes : 0);
+    const comparisons = keyBytes * (match?.length ?? 0) + (valueContains ? valueBytes : 0);
     const isOver = slices.isOver(keys + comparisons / limits.comparisonsPerStep);
     const flushed = encoder.flush(isOver);
     return isOver ? Promise.resolve(flushed).then(() => slices.next()) : flushed;
