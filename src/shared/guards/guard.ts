@@ -1,6 +1,7 @@
-import { MokvError } from '../errors.ts';
+import { MokvError, withoutStack } from '../errors.ts';
 import { compilePattern, literalPrefix } from '../keys/key-pattern.ts';
 import { advice, type Hint, sh } from '../text/hint.ts';
+import { formatBytes } from '../text/quantity.ts';
 import { quoted } from '../text/quoted.ts';
 
 export const guardLimits = {
@@ -104,4 +105,16 @@ export function checkGuardName({ name, quotaBytes }: Pick<Guard, 'name' | 'quota
 
 function isLiteral(name: string): boolean {
   return compilePattern(name)(literalPrefix(name));
+}
+
+/** `usage` says what the prefix holds, or would hold. */
+export function quotaError(
+  { name, quotaBytes }: Pick<Guard, 'name' | 'quotaBytes'>,
+  usage: string,
+): MokvError {
+  const message = `the write would exceed the quota of ${quoted(name)}: ${usage}, quota is ${formatBytes(quotaBytes)}`;
+  return withoutStack('RESOURCE_EXHAUSTED', message, {
+    hint: advice`nothing was written; delete keys (${sh`mokv du ${prefixOfGuard(name)}`} shows the largest folders), or ask an administrator to raise the quota`,
+    metadata: { reason: 'quota' },
+  });
 }

@@ -4,6 +4,7 @@ import { MokvError } from '../errors.ts';
 import { parseJson, withoutJsonComments } from '../formats/json.ts';
 import { JsonScanner } from '../formats/json-scanner.ts';
 import { positionAt } from '../formats/text.ts';
+import { bufferOf } from '../keys/byte-string.ts';
 import { schemaLimits, ValueProblem, Work } from './schema-work.ts';
 
 const { valueBytesMax, depthMax, aliasesMax } = schemaLimits;
@@ -12,7 +13,7 @@ export function decodeValue(value: Uint8Array): string {
   if (value.length > valueBytesMax)
     throw new ValueProblem(`a value with a schema is limited to ${valueBytesMax} bytes`);
   if (!isUtf8(value)) throw new ValueProblem('not valid UTF-8');
-  return Buffer.from(value.buffer, value.byteOffset, value.length).toString();
+  return bufferOf(value).toString();
 }
 
 function placeOf(text: string, offset: number): string {

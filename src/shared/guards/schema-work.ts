@@ -21,11 +21,14 @@ export class ValueProblem extends Error {}
  */
 export class Work {
   steps = 0;
+  /** Of all checks so far. */
+  totalSteps = 0;
   /** The length of the string that was read last, which is the one being validated. */
   textLength = 0;
 
   spend(steps: number): void {
     this.steps += steps;
+    this.totalSteps += steps;
     if (this.steps <= schemaLimits.stepsMax) return;
     throw new ValueProblem(
       `the check exceeds the limit of ${schemaLimits.stepsMax} steps; simplify the value or the schema`,

@@ -8,8 +8,11 @@ import { CheckedSchema, invalidSchema } from './schema-keywords.ts';
 import { decodeValue, describeJsonSyntax, readYaml, rejectDuplicateNames } from './schema-value.ts';
 import { schemaLimits, ValueProblem, Work } from './schema-work.ts';
 
-/** Returns the path and the rule that a value fails, without any of its content, or undefined. Never throws. */
-export type Validator = (value: Uint8Array) => string | undefined;
+/**
+ * Returns the path and the rule that a value fails, without any of its content, or undefined. Never throws. Subtracts
+ * the steps that it took from `budget`.
+ */
+export type Validator = (value: Uint8Array, budget?: { steps: number }) => string | undefined;
 
 /** @throws INVALID_ARGUMENT if the schema or the format is invalid */
 export function compileSchema({ schema, format }: Pick<Guard, 'schema' | 'format'>): Validator {
@@ -29,7 +32,9 @@ export function compileSchema({ schema, format }: Pick<Guard, 'schema' | 'format
     const looksLikeJson = /^\s*[[{"]|^\uFEFF/.test(text);
     return problem && looksLikeJson ? `${problem}; it is ${describeJsonSyntax(text)}` : problem;
   };
-  return (value) => {
+  return (value, budget) => {
+    const { work } = rules;
+    const before = work.totalSteps;
     try {
       return check(decodeValue(value));
     } catch (error) {
@@ -37,6 +42,8 @@ export function compileSchema({ schema, format }: Pick<Guard, 'schema' | 'format
       return error instanceof ValueProblem
         ? error.message
         : 'the schema refers to itself endlessly';
+    } finally {
+      if (budget) budget.steps -= work.totalSteps - before + value.length;
     }
   };
 }
@@ -47,7 +54,7 @@ const wrappers = `$ref additionalItems additionalProperties allOf dependentSchem
 
 class Rules {
   readonly isString: boolean;
-  readonly #work = new Work();
+  readonly work = new Work();
   readonly #evaluator: Evaluator;
   /** The names, strings and numbers in the schema. */
   readonly #literals = new Set<unknown>();
@@ -60,14 +67,14 @@ class Rules {
       return value;
     }) as Schema;
     const checked = new CheckedSchema(root);
-    this.#evaluator = createEvaluator(root, checked, this.#work);
+    this.#evaluator = createEvaluator(root, checked, this.work);
     const { type, $ref } = Object(root);
     this.isString = `${type ?? ($ref && Object(this.#evaluator.resolve($ref)).type)}` === 'string';
-    for (const schema of checked.objects.keys()) meter(schema, this.#work);
+    for (const schema of checked.objects.keys()) meter(schema, this.work);
   }
 
   check(parsed: unknown): string | undefined {
-    const work = this.#work;
+    const work = this.work;
     work.steps = 0;
     work.textLength = typeof parsed === 'string' ? parsed.length : 0;
     const value = work.copy(parsed, (number) => {
@@ -94,7 +101,7 @@ class Rules {
   /** A property name that is not in the schema is content, and is shown as `*`. */
   #describe(error: OutputUnit, value: unknown): string {
     const { keyword, instanceLocation, absoluteKeywordLocation = '', params } = error;
-    this.#work.steps = 0;
+    this.work.steps = 0;
     let [path, parent, unknown] = ['', value, ''];
     for (const part of instanceLocation.split('/').slice(1)) {
       const name = decodeURIComponent(part).replaceAll('~1', '/').replaceAll('~0', '~');

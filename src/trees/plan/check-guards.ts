@@ -2,11 +2,10 @@ import type { ListedGuard } from '../../client/keys/guard-client.ts';
 import type { NamedKey } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure, wrapError } from '../../shared/failures.ts';
+import { quotaError } from '../../shared/guards/guard.ts';
 import { GuardIndex } from '../../shared/guards/guard-index.ts';
 import type { Validator } from '../../shared/guards/schema.ts';
-import { advice, sh } from '../../shared/text/hint.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
-import { quoted } from '../../shared/text/quoted.ts';
 import type { TreeContext } from '../context.ts';
 
 const limits = { failuresMax: 100 } as const;
@@ -80,10 +79,9 @@ function findQuotaError(
   }
   const exceeded = [...peaks].find(([guard, bytes]) => guard.usedBytes + bytes > guard.quotaBytes);
   if (exceeded === undefined) return undefined;
-  const [{ name, usedBytes, quotaBytes }, bytes] = exceeded;
-  const message = `the change would exceed the quota of ${quoted(name)}: ${formatBytes(usedBytes)} used, ${formatBytes(usedBytes + bytes)} needed, quota is ${formatBytes(quotaBytes)}`;
-  return new MokvError('RESOURCE_EXHAUSTED', message, {
-    hint: advice`nothing was written; delete keys (${sh`mokv du ${name}`} shows the largest folders), or ask an administrator to raise the quota`,
-    metadata: { reason: 'quota' },
-  });
+  const [guard, bytes] = exceeded;
+  return quotaError(
+    guard,
+    `${formatBytes(guard.usedBytes)} used, ${formatBytes(guard.usedBytes + bytes)} needed`,
+  );
 }

@@ -15,18 +15,18 @@ import { intersection, type KeyRange, rangeOfGuard } from '../../../kv/key-range
 import { operationsOf } from '../../../kv/transaction.ts';
 import type { Trust } from '../../../kv/trust.ts';
 
-/** Validation is measured in bytes of values. */
+/** In the steps of shared/guards/schema-work.ts. */
 const limits = {
-  /** The work of one round, which takes a few milliseconds. Heartbeats wait for it. */
-  workMax: 128 * 1024,
-  workPerValue: 64,
-  workPerCompile: 64 * 1024,
+  /** A round validates no more values after this many, which take a few milliseconds. Heartbeats wait for it. */
+  stepsMax: 100_000,
+  stepsPerValue: 20,
+  stepsPerCompile: 50_000,
 } as const;
 
 export interface Quota {
   readonly name: string;
   readonly range: KeyRange;
-  readonly bytes: number;
+  readonly quotaBytes: number;
 }
 
 const keyEncoding = { encode: byteStringOfText, decode: textOf };
@@ -39,7 +39,7 @@ export class GuardRules {
   readonly #schemaIndex: GuardIndex<Guard, ByteString> | undefined;
   readonly #verdicts = new WeakMap<SetWrite, MokvError | 'valid'>();
   readonly #validators: WeakMap<Guard, Validator>;
-  #workLeft = 0;
+  readonly #budget = { steps: 0 };
 
   /** Reuses the compiled schemas of `previous`. */
   constructor(guards: Trust['guards'], previous?: GuardRules) {
@@ -48,7 +48,7 @@ export class GuardRules {
     this.guards = guards;
     this.#quotas = all
       .filter(({ quotaBytes }) => quotaBytes > 0)
-      .map(({ name, quotaBytes }) => ({ name, range: rangeOfGuard(name), bytes: quotaBytes }));
+      .map(({ name, quotaBytes }) => ({ name, range: rangeOfGuard(name), quotaBytes }));
     this.#quotaIndex = new GuardIndex(this.#quotas, keyEncoding);
     this.#schemaIndex = schemas.length > 0 ? new GuardIndex(schemas, keyEncoding) : undefined;
     this.#validators = previous ? previous.#validators : new WeakMap();
@@ -68,7 +68,7 @@ export class GuardRules {
   /** Validates as many values as one round may. Returns whether that was all of them. */
   validateSome(waiting: readonly { readonly command: Command }[]): boolean {
     if (this.#schemaIndex === undefined) return true;
-    this.#workLeft = limits.workMax;
+    this.#budget.steps = limits.stepsMax;
     return waiting.every(({ command }) => this.verdictOn(command) !== 'later');
   }
 
@@ -84,7 +84,7 @@ export class GuardRules {
     if (command.type !== 'set' || command.keepValue) return 'valid';
     const guards = this.#schemaIndex.find(command.key);
     if (guards.length === 0) return 'valid';
-    if (this.#workLeft <= 0) return this.#verdicts.get(command) ?? 'later';
+    if (this.#budget.steps <= 0) return this.#verdicts.get(command) ?? 'later';
     return this.#verdicts.getOrInsertComputed(command, () => this.#validate(command, guards));
   }
 
@@ -96,8 +96,8 @@ export class GuardRules {
   #validate({ key, value, increment }: SetWrite, guards: readonly Guard[]): MokvError | 'valid' {
     for (const guard of guards) {
       if (increment !== undefined) return incrementError(guard, textOf(key));
-      this.#workLeft -= value.length + limits.workPerValue;
-      const problem = (this.#validators.get(guard) ?? this.#compile(guard))(value);
+      this.#budget.steps -= limits.stepsPerValue;
+      const problem = (this.#validators.get(guard) ?? this.#compile(guard))(value, this.#budget);
       if (problem !== undefined) return schemaError(guard.name, textOf(key), problem);
     }
     return 'valid';
@@ -105,7 +105,7 @@ export class GuardRules {
 
   /** A schema from a backup has not been checked by this release, and must not stop the leader. */
   #compile(guard: Guard): Validator {
-    this.#workLeft -= limits.workPerCompile;
+    this.#budget.steps -= limits.stepsPerCompile;
     let validate: Validator;
     try {
       validate = compileSchema(guard);

@@ -201,6 +201,15 @@ describe('a schema', () => {
     expect(leader.rounds).toBeGreaterThan(1);
   });
 
+  it('counts the work of small values that are slow to check', () => {
+    const nested = { items: { $ref: '#' } };
+    const schema = JSON.stringify({ allOf: [nested, nested] });
+    const leader = new Leader().guard('a', { schema });
+    const slow = () => set('a', `${'['.repeat(40)}${']'.repeat(40)}`);
+    expect(new Set(leader.write(...Array.from({ length: 10 }, slow)))).toEqual(new Set(['schema']));
+    expect(leader.rounds).toBeGreaterThanOrEqual(5);
+  });
+
   it('that does not compile refuses writes, and does not throw', () => {
     expect(new Leader().guard('a', { schema: '{' }).write(set('a', '1'))).toEqual(['schema']);
   });

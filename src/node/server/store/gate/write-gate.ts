@@ -1,10 +1,9 @@
 import { clusterVersions } from '../../../../shared/cluster/cluster-identity.ts';
-import { type MokvError, withoutStack } from '../../../../shared/errors.ts';
+import type { MokvError } from '../../../../shared/errors.ts';
+import { quotaError } from '../../../../shared/guards/guard.ts';
 import { invariant } from '../../../../shared/invariant.ts';
 import type { ByteString } from '../../../../shared/keys/byte-string.ts';
-import { advice, sh } from '../../../../shared/text/hint.ts';
 import { formatBytes } from '../../../../shared/text/quantity.ts';
-import { quoted } from '../../../../shared/text/quoted.ts';
 import type {
   Command,
   Transaction,
@@ -28,7 +27,7 @@ import { LockReserve } from './lock-reserve.ts';
 const wholeStore: Quota = {
   name: '',
   range: { start: '' as ByteString, end: undefined },
-  bytes: -1,
+  quotaBytes: -1,
 };
 
 /** The writes of one branch of a command. */
@@ -130,10 +129,10 @@ class GateRound implements RoundCheck {
     const effects = branches.map((branch) => this.#effectsOf(branch));
     const all = effects.flatMap((ofBranch) => [...ofBranch]);
     const exceeded = all.filter(
-      ([quota, some]) => !this.#forecastOf(quota).fits(some, quota.bytes),
+      ([quota, some]) => !this.#forecastOf(quota).fits(some, quota.quotaBytes),
     );
     const [quota] = exceeded.find(([one]) => one !== wholeStore) ?? [];
-    if (quota !== undefined) return quotaError(quota, this.#forecastOf(quota));
+    if (quota !== undefined) return quotaError(quota, describeUsage(this.#forecastOf(quota)));
     if (exceeded.length > 0 && !full?.reserve.take(branches.flat().map(({ write }) => write)))
       return full?.error;
     for (const [quota, some] of all) this.#count(quota, some);
@@ -187,12 +186,8 @@ function branchesOf(command: Write | Transaction): Branch[] {
   );
 }
 
-function quotaError({ name, bytes }: Quota, { usedBytes, bytesMax }: Forecast): MokvError {
+function describeUsage({ usedBytes, bytesMax }: Forecast): string {
   const inFlight =
     bytesMax > usedBytes ? `, ${formatBytes(bytesMax - usedBytes)} more in flight` : '';
-  const message = `the write would exceed the quota of ${quoted(name)}: ${formatBytes(usedBytes)} used${inFlight}, quota is ${formatBytes(bytes)}`;
-  return withoutStack('RESOURCE_EXHAUSTED', message, {
-    hint: advice`delete keys (${sh`mokv du ${name}`} shows the largest folders), or ask an administrator to raise the quota`,
-    metadata: { reason: 'quota' },
-  });
+  return `${formatBytes(usedBytes)} used${inFlight}`;
 }
