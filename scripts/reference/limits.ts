@@ -58,7 +58,7 @@ ${limitTable([
   [
     'Store (`store-bytes-max`)',
     "The smallest member's [budget](../running/memory.md#capacity)",
-    `${exhausted}; reads and deletes still work`,
+    `${exhausted} for writes that grow it`,
   ],
   [
     'History (`history-bytes-max`)',

@@ -1,5 +1,9 @@
 import { InvalidArgumentError } from 'commander';
-import type { ListedGuard, SetGuardResult } from '../../client/keys/guard-client.ts';
+import {
+  type ListedGuard,
+  percentUsed,
+  type SetGuardResult,
+} from '../../client/keys/guard-client.ts';
 import { singleKeyRange } from '../../client/keys/key-range.ts';
 import { hasKey } from '../../client/keys/read-keys.ts';
 import { MokvError } from '../../shared/errors.ts';
@@ -223,11 +227,10 @@ async function list(run: Run): Promise<void> {
     items: await withClient(run, (client, call) => client.guards.list(call)),
     columns: ['NAME', 'QUOTA', 'USED', 'USED%', 'RETAINED', 'SCHEMA', 'SECRET', 'BUILT-IN'],
     cells: ({ name, quotaBytes, usedBytes, retainedBytes, schema, format, secret, builtIn }) => {
-      const share = `${Math.floor((100 * usedBytes) / quotaBytes)}%`;
       const usage = [
         formatBytes(quotaBytes),
         formatBytes(usedBytes),
-        share,
+        percentUsed({ quotaBytes, usedBytes }),
         formatBytes(retainedBytes),
       ];
       const rules = [schema && (format || 'yes'), secret && 'yes', builtIn && 'yes'];
