@@ -63,7 +63,8 @@ export function encodeMemoryTag(
     present.withRestoreBytes,
     max.storeBytes,
     max.withRestoreBytes,
-    ...(storeBytesMax ? [storeBytesMax] : []),
+    // All tags together must fit in 512 bytes.
+    ...(storeBytesMax ? [storeBytesMax.toString(36)] : []),
   ].join(',');
 }
 
@@ -71,7 +72,8 @@ export function encodeMemoryTag(
 function parseMemoryTag(member: string, tag = ''): MemberMemory | undefined {
   const numbers = tag.split(',').map((text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0));
   const [bytes = 0, heapBytes = 0, historyBytes = 0, sessionsBytes = 0, isSet] = numbers;
-  const [withRestoreBytes, bytesMax, withRestoreBytesMax, storeBytesMax = 0] = numbers.slice(5);
+  const [withRestoreBytes, bytesMax, withRestoreBytesMax] = numbers.slice(5);
+  const storeBytesMax = Math.max(Number.parseInt(tag.split(',')[8] ?? '', 36) || 0, 0);
   if (!(bytes && heapBytes && withRestoreBytes && bytesMax && withRestoreBytesMax))
     return undefined;
   if (Math.min(historyBytes, sessionsBytes) < stateBytesMin) return undefined;

@@ -10,8 +10,7 @@ it("fits a leader's tags in a gossip message, with the longest pod name that the
     clientAddress: `${name}-6.${name}-nodes.${'n'.repeat(63)}.svc.cluster.local:8400`,
     joinToken: undefined,
     clusterId: 'c'.repeat(16),
-    memory:
-      '12502016000,1098907648,67108864,134217728,0,18975467520,12502016000,18975467520,70368744177664',
+    memory: `12502016000,1098907648,67108864,134217728,0,18975467520,12502016000,18975467520,${(2 ** 46).toString(36)}`,
     backupSettings: 'dekyc',
   };
   const others = [
