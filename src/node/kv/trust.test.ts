@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { raiseVersion, restartOf } from '../../../test/support/kv/store-model.ts';
 import { setUser, someTrust, someUser } from '../../../test/support/kv/subjects.ts';
 import { clusterVersions } from '../../shared/cluster/cluster-identity.ts';
+import { noRules } from '../../shared/guards/guard.ts';
 import { accessToRestore } from '../server/administration/backup-reader.ts';
 import type { Command } from './commands/command.ts';
 import { encodeBatch } from './commands/command-codec.ts';
@@ -10,7 +11,7 @@ import { SnapshotReader } from './snapshot/snapshot-reader.ts';
 import { encodeKeys } from './snapshot/snapshot-writer.ts';
 import { Store } from './store.ts';
 import { noSubjects, toSubjectsMessage, withRestoredAccess } from './subjects.ts';
-import { inheritTrust, noTrust, withTrustChange } from './trust.ts';
+import { guardsToRestore, inheritTrust, noTrust, withTrustChange } from './trust.ts';
 
 const trust = withTrustChange(noTrust, someTrust);
 const setTrust = { ...setUser(0, ''), subject: undefined, trust: someTrust };
@@ -130,4 +131,15 @@ it('keeps the policy and gossip keys through a snapshot and a recovery, but out 
   const backup = new SnapshotReader(1);
   for (const chunk of encodeKeys(store.view())) backup.push(chunk);
   expect(backup.finish().subjects.trust).toEqual(noTrust);
+});
+
+it('a restore adds the guards that are in effect in the backup, and removes none', () => {
+  const [quota, removed] = [
+    { ...noRules, name: 'pay/', quotaBytes: 1 },
+    { ...noRules, name: '*token*' },
+  ];
+  const edited = withTrustChange(noTrust, { guards: [quota, removed] });
+  expect([...guardsToRestore(edited, noTrust).values()]).toEqual([quota]);
+  expect([...guardsToRestore(noTrust, edited).values()]).toEqual([{ ...removed, secret: true }]);
+  expect(guardsToRestore(noTrust, noTrust).size).toBe(0);
 });

@@ -1,5 +1,5 @@
 import { mokv } from '../../api/gen/messages.js';
-import { type Guard, readGuard } from '../../shared/guards/guard.ts';
+import { type Guard, hasRules, readGuard, withBuiltIn } from '../../shared/guards/guard.ts';
 
 const limits = {
   /** Each recovery adds an ID. An access file that is older than this many recoveries must be reissued. */
@@ -208,6 +208,16 @@ export function inheritTrust(
   const { rotation, policy, gossipKeys } = trust;
   const files = { rotation, policy, gossipKeys };
   return toTrustMessage({ ...withoutMembership(trust), ...files, formerClusterIds });
+}
+
+/** A restore into a running cluster adds every guard that is in effect in the backup, and removes none. */
+export function guardsToRestore(backup: Trust, cluster: Trust): Trust['guards'] {
+  const isRemoved = (builtIn: Guard): boolean =>
+    !hasRules(cluster.guards.get(builtIn.name) ?? builtIn);
+  const guards = withBuiltIn(backup.guards.values()).filter(
+    (one) => backup.guards.has(one.name) || isRemoved(one),
+  );
+  return new Map(guards.map((one) => [one.name, one]));
 }
 
 /**

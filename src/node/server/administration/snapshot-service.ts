@@ -17,6 +17,7 @@ import { valueTypeOf } from '../../kv/stamp.ts';
 import type { RestoredAccess, Subjects } from '../../kv/subjects.ts';
 import { footprintOfSummary } from '../../kv/tree/tree-node.ts';
 import type { RevokedCertificate } from '../../kv/trust.ts';
+import { guardsToRestore } from '../../kv/trust.ts';
 import type { Journal } from '../../observability/journal.ts';
 import type { StoreSize } from '../../runtime/memory/store-quota.ts';
 import type { Slices } from '../../runtime/pacer/pacer.ts';
@@ -189,7 +190,10 @@ class Restore {
       : { backup: saved, revoked: [] };
     const source = {
       subjects: backup.subjects,
-      trust: withListed(backup.trust, listed),
+      trust: withListed(
+        { ...backup.trust, guards: guardsToRestore(backup.trust, subjects.trust) },
+        listed,
+      ),
       // A cluster that restores its own backup is not its own successor.
       clusterId: isOwn ? '' : backup.clusterId,
     };
