@@ -15,6 +15,15 @@ it.each(['', 'terminal'])('set k=v with stdin %j suggests the correct syntax', a
   expect(cluster.calls).toEqual([]);
 });
 
+it.each(['set db/password=hunter2', 'set db/password hunter2 more', 'set url one a://u:hunter2@h'])(
+  '%s does not repeat the secret',
+  async (line) => {
+    const { exit, stderr } = await cluster.run(line, { stdin: '' });
+    expect([exit, stderr]).toEqual([2, expect.stringContaining("'THE VALUE'")]);
+    expect(stderr).not.toContain('hunter2');
+  },
+);
+
 it('/dev/null is not accepted as a value', async () => {
   const context = commandContext(['set', 'a']);
   const stdin = createReadStream('', { fd: openSync('/dev/null', 'r'), autoClose: false });

@@ -1,6 +1,7 @@
 import { fstatSync } from 'node:fs';
 import type { Condition, SetResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { Secrets } from '../../shared/guards/secrets.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
 import { checkKey, checkText } from '../../shared/keys/check-key.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
@@ -137,11 +138,19 @@ function noValueError(place: Run, key: string): MokvError {
   if (place.scriptLine) return new MokvError('USAGE', 'missing value: expected set KEY VALUE');
   const path = relativeKeyPath(place, key);
   const equals = path.indexOf('=');
-  const words = isAssignment(path)
+  const [name, value] = isAssignment(path)
     ? [path.slice(0, equals), path.slice(equals + 1)]
     : [path, 'VALUE'];
+  const shown = name === path ? value : unlessSecret(name, value);
+  const hint = suggest(place.parsed, name, shown);
+  if (shown !== value)
+    return new MokvError(
+      'USAGE',
+      `missing value: separate it from ${quoted(name)} with a space, not =`,
+      { hint },
+    );
   return new MokvError('USAGE', `missing value for key ${quoted(key)}`, {
-    hint: advice`${suggest(place.parsed, ...words)}; for an empty value: ${suggest(place.parsed, path, '')}`,
+    hint: advice`${hint}; for an empty value: ${suggest(place.parsed, path, '')}`,
   });
 }
 
@@ -186,5 +195,11 @@ function excessHint(given: Words): Hint {
   // If the value looks like JSON, use a fixed example in the hint. The user's own text is no longer valid JSON, because
   // the shell has stripped its double quotes.
   const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
-  return advice`put the value in quotes, as in: ${suggest(given, key, value)}`;
+  return advice`put the value in quotes, as in: ${suggest(given, key, unlessSecret(key, value))}`;
+}
+
+/** An error may end up in a CI log. */
+function unlessSecret(key: string, value: string): string {
+  const bytes = Buffer.from(value);
+  return Secrets.builtIn.mask(key, bytes) === bytes ? value : 'THE VALUE';
 }

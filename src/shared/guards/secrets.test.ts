@@ -26,6 +26,7 @@ describe('mask', () => {
 
   it('masks a private key anywhere in a value, but not a certificate', () => {
     expect(masked(JSON.stringify({ pem }))).toBe('••••');
+    expect(masked(Buffer.from(pem, 'utf16le').toString())).toBe('••••');
     expect(masked('-----BEGIN CERTIFICATE-----')).toBe('-----BEGIN CERTIFICATE-----');
   });
 
@@ -38,6 +39,12 @@ describe('mask', () => {
     ['a://u:1@h:1,a://u:2@h:2', 'a://u:••••@h:1,a://u:••••@h:2'],
     ['{"a":"x:\\/\\/u:pw@h","b":"me@x"}', '{"a":"x:\\/\\/u:••••@h","b":"me@x"}'],
     ['jdbc:mysql://h/db?user=u&password=pw&ssl=1', 'jdbc:mysql://h/db?user=u&password=••••&ssl=1'],
+    ['{"user":"u", "dbPassword": "a \\" b","n":1}', '{"user":"u", "dbPassword": "••••","n":1}'],
+    ['user: u\npassword: a b\r\nport: 1', 'user: u\npassword: ••••\r\nport: 1'],
+    ['api_key: |\n  a\n  b\nport: 1', 'api_key: ••••\nport: 1'],
+    ['host=h password=pw port=1', 'host=h password=•••• port=1'],
+    ["A=1\nAPP_SECRET='a b'", "A=1\nAPP_SECRET=••••'"],
+    ['[db]\npassword = pw', '[db]\npassword = ••••'],
   ])('masks the password in %s', (value, expected) => {
     expect(masked(value)).toBe(expected);
   });
@@ -46,6 +53,8 @@ describe('mask', () => {
     'https://registry:5000/app@sha256:ab',
     'http://[::1]:80/@me',
     'ssh://git@host:22',
+    '{"max_tokens": 100, "token_ttl": "1h", "secret": true}',
+    'token:123',
     'http://host:80 me@example.com',
     '{"url":"http://host","mail":"me@example.com"}',
   ])('returns %s itself', (text) => {
@@ -59,13 +68,21 @@ describe('mask', () => {
       expect(masked(value.slice(0, end), 'a', value.length)).not.toContain('Z');
   });
 
-  it.each(['://a:', '://', '://a', '@', '-----BEGIN ', '?password=', '1', 'a://u:p@h '])(
-    'handles 512 KiB of %j, which would time out in quadratic time',
-    (piece) => {
-      const value = `a://u:${piece.repeat(2 ** 19 / piece.length)}`;
-      expect(maskedChange(value, `${value}.`)).toHaveLength(2);
-    },
-  );
+  it.each([
+    '://a:',
+    '://',
+    '://a',
+    '@',
+    '-----BEGIN ',
+    '?password=',
+    'token":"',
+    'pwd: |\n',
+    '1',
+    'a://u:p@h ',
+  ])('handles 512 KiB of %j, which would time out in quadratic time', (piece) => {
+    const value = `a://u:${piece.repeat(2 ** 19 / piece.length)}`;
+    expect(maskedChange(value, `${value}.`)).toHaveLength(2);
+  });
 
   it('masks nothing once revealed', () => {
     const value = Buffer.from(pem);

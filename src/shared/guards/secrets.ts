@@ -18,7 +18,16 @@ const masks = {
 const privateKey = /-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY/;
 /** Consumes the rest of the URL even if it has no @, which keeps the time linear. JSON may escape the slashes. */
 const urlUser = /(:\\?\/\\?\/[^\0- ":/?#[]*:)(.*?)(?=:\\?\/\\?\/|[\0- "]|$)/g;
-const urlParameter = /([?&;](?:password|pwd)=)([^\0- "&]+)/gi;
+const fieldName = '(?:passw(?:or)?d|pwd|secret|token|(?:api|private|secret|access)[-_]?key)';
+/** The name and the value of a field. A value may lack its end, because it can be truncated. */
+const fields = [
+  // JSON, and any quoted value.
+  String.raw`(${fieldName}["']?[ \t]{0,9}[:=][ \t]{0,9}")((?:[^"\\]|\\.?)+)`,
+  // YAML, where a block continues on the indented lines, and INI files.
+  String.raw`(${fieldName}(?::| =)[ \t]{1,9})([|>].*(?:\r?\n[ \t].*)*|[^\0- "].*)`,
+  // URL parameters, connection strings and .env files.
+  String.raw`(${fieldName}=)('[^']*|[^\0- "&]+)`,
+].map((source) => new RegExp(source, 'gi'));
 
 /** A value, or undefined where the key does not exist. */
 export type Version = Uint8Array | undefined;
@@ -56,7 +65,7 @@ export class Secrets {
   mask(key: string, value: Uint8Array, sizeBytes: number = value.length): Uint8Array {
     if (this.#hasKey === undefined) return value;
     const text = this.hasKey(key) ? undefined : latin1Of(value);
-    if (text === undefined || privateKey.test(text)) return maskWhole(value, masks.same);
+    if (text === undefined || hasPrivateKey(text)) return maskWhole(value, masks.same);
     const masked = replacePasswords(text, () => masks.same, sizeBytes > value.length);
     return masked === text ? value : Buffer.from(masked, 'latin1');
   }
@@ -67,7 +76,7 @@ export class Secrets {
     if (!before?.length || !after?.length || Buffer.compare(before, after) === 0)
       return [before && this.mask(key, before), after && this.mask(key, after)];
     const [old, next] = [latin1Of(before), latin1Of(after)];
-    const isWhole = this.hasKey(key) || privateKey.test(old) || privateKey.test(next);
+    const isWhole = this.hasKey(key) || hasPrivateKey(old) || hasPrivateKey(next);
     const [a, b] = (isWhole ? undefined : maskUrls(old, next)) ?? [masks.same, masks.changed];
     return [
       a === old ? before : Buffer.from(a, 'latin1'),
@@ -79,6 +88,11 @@ export class Secrets {
 /** Whether the text stands for a whole value. */
 export function isMask(text: string): boolean {
   return text === mask || text === changedMask;
+}
+
+/** Also in UTF-16, where every other byte is 0. */
+function hasPrivateKey(text: string): boolean {
+  return privateKey.test(text.replaceAll('\0', ''));
 }
 
 function latin1Of(value: Uint8Array): string {
@@ -117,12 +131,12 @@ function replacePasswords(
   replace: (password: string) => string,
   isCut = false,
 ): string {
-  return text
-    .replace(urlUser, (all, start: string, rest: string, at: number) => {
-      const length = passwordLength(rest, isCut && at + all.length === text.length);
-      return length > 0 ? start + replace(rest.slice(0, length)) + rest.slice(length) : all;
-    })
-    .replace(urlParameter, (_, start: string, password: string) => start + replace(password));
+  const withoutUrls = text.replace(urlUser, (all, start: string, rest: string, at: number) => {
+    const length = passwordLength(rest, isCut && at + all.length === text.length);
+    return length > 0 ? start + replace(rest.slice(0, length)) + rest.slice(length) : all;
+  });
+  const replaceValue = (_: string, name: string, value: string): string => name + replace(value);
+  return fields.reduce((rest, field) => rest.replace(field, replaceValue), withoutUrls);
 }
 
 /** People leave @ and / unescaped, so a password extends to the last @ before the path. Digits before a / are a port. */
