@@ -196,6 +196,10 @@ async function set(run: Run<typeof setFlags>, name: string): Promise<void> {
 }
 
 async function readSchema(run: Run, file: string): Promise<object | boolean> {
+  if (file.startsWith('{')) {
+    const hint = 'save the schema in a file, or pipe it to --schema -';
+    throw new MokvError('USAGE', '--schema takes the name of a file', { hint });
+  }
   const text = await readDocument(run, file);
   const { parseSchemaFile } = await import('../../shared/guards/schema-value.ts');
   const schema = parseSchemaFile(text);

@@ -10,6 +10,7 @@ const words = (text: string): string[] => text.split(/\s+/);
 
 const types = words('array boolean integer null number object string');
 
+/** The standard makes any other format an annotation, and generators rely on that. */
 const formats = words(`date date-time duration email hostname ipv4 ipv6 json-pointer time uri
   uri-reference uuid`);
 
@@ -32,11 +33,10 @@ interface Shape {
 
 // biome-ignore format: a table
 const shapes = new Map<string, Shape>(([
-  ['$anchor $id $ref pattern', 'a string', isText],
+  ['$anchor $id $ref format pattern', 'a string', isText],
   ['const', 'a value', () => true],
   ['enum', 'a list of values', isList],
   ['type', `one or more of ${types.join(', ')}`, (value) => isType(value) || (isList(value) && [value].flat().every(isType))],
-  ['format', `one of ${formats.join(', ')}`, (value) => formats.includes(value as string)],
   ['maximum minimum exclusiveMaximum exclusiveMinimum', 'a number', Number.isFinite],
   ['multipleOf', 'a positive number', (value) => Number.isFinite(value) && Number(value) > 0],
   ['maxLength minLength maxItems minItems maxContains minContains maxProperties minProperties', 'a whole number', (value) => Number.isInteger(value) && Number(value) >= 0],
@@ -87,7 +87,8 @@ export class CheckedSchema {
     this.objects.set(schema, path);
     for (const [keyword, value] of Object.entries(schema)) {
       const at = `${path}/${keyword}`;
-      if (annotations.includes(keyword) || keyword.startsWith('x-'))
+      const isOtherFormat = keyword === 'format' && isText(value) && !formats.includes(`${value}`);
+      if (isOtherFormat || annotations.includes(keyword) || keyword.startsWith('x-'))
         Reflect.deleteProperty(schema, keyword);
       else
         for (const [name, child] of this.#subschemas(keyword, value, at))

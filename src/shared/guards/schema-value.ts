@@ -7,7 +7,7 @@ import { positionAt } from '../formats/text.ts';
 import { bufferOf } from '../keys/byte-string.ts';
 import { schemaLimits, ValueProblem, Work } from './schema-work.ts';
 
-const { valueBytesMax, depthMax, aliasesMax } = schemaLimits;
+const { schemaBytesMax, valueBytesMax, depthMax, aliasesMax } = schemaLimits;
 
 export function decodeValue(value: Uint8Array): string {
   if (value.length > valueBytesMax)
@@ -77,6 +77,9 @@ export function readYaml(text: string, syntax = 'YAML'): unknown {
 
 /** Reads a schema in JSON or YAML. */
 export function parseSchemaFile(text: string): unknown {
+  // Indentation and comments are not sent, so a file may be larger than the schema.
+  if (text.length > 4 * schemaBytesMax)
+    throw new MokvError('USAGE', `invalid schema: it exceeds the limit of ${schemaBytesMax} bytes`);
   try {
     const schema = readYaml(withoutJsonComments(text), 'JSON or YAML');
     // Sending the schema as JSON would expand its aliases without a limit, and turn .inf into null.

@@ -124,7 +124,7 @@ describe('a schema', () => {
     [{ type: 'int' }, '"#/type" must be one or more of'],
     [{ properties: { a: 'string' } }, '"#/properties/a" must be an object'],
     [{ properties: { a: { required: true } } }, 'must be a list of property names'],
-    [{ format: 'color' }, '"#/format" must be one of'],
+    [{ format: 5 }, '"#/format" must be a string'],
     [{ items: [port] }, 'another draft'],
     [{ $schema: draft7, prefixItems: [port] }, 'another draft'],
     [{ $schema: 'https://example.com/meta' }, '"$schema" must name'],
@@ -145,6 +145,17 @@ describe('a schema', () => {
         code: 'INVALID_ARGUMENT',
         message: expect.stringContaining(message),
       }),
+    );
+  });
+
+  it('may have a format that is only an annotation', () => {
+    expect(check({ type: 'string', format: 'path' }, '/tmp')).toBeUndefined();
+  });
+
+  it('blames the alternative whose tag matches', () => {
+    const tagged = (t: string) => ({ properties: { t: { const: t }, [t]: { type: 'string' } } });
+    expect(check({ oneOf: [tagged('a'), tagged('b')] }, '{"t":"b","b":1}')).toContain(
+      '"/b" fails "type"',
     );
   });
 

@@ -92,7 +92,9 @@ class Rules {
     // The alternative that got furthest is probably the intended one.
     const depthOf = ({ instanceLocation }: OutputUnit): number =>
       instanceLocation.split('/').length;
-    const [deepest = first] = causes.toSorted((a, b) => depthOf(b) - depthOf(a));
+    // Among equals, a failed `const` is more likely the tag of another alternative.
+    const rankOf = (one: OutputUnit): number => 2 * depthOf(one) - Number(one.keyword === 'const');
+    const [deepest = first] = causes.toSorted((a, b) => rankOf(b) - rankOf(a));
     const isChoice = first.keyword.endsWith('Of') && depthOf(deepest) > depthOf(first);
     const problem = this.#describe(isChoice ? deepest : first, value);
     return isChoice ? `${problem}, in an alternative of "${first.keyword}"` : problem;
@@ -176,7 +178,7 @@ function meter(schema: Record<string, unknown>, work: Work): void {
 export function schemaError(guard: string, key: string, problem: string): MokvError {
   const message = `the value of ${quoted(key)} does not match the schema of the guard ${quoted(guard)}: ${problem}`;
   return new MokvError('INVALID_ARGUMENT', message, {
-    hint: "nothing was written; 'mokv guard list -j' shows the schema",
+    hint: "'mokv guard list -j' shows the schema",
     metadata: { reason: 'schema' },
   });
 }
