@@ -1,6 +1,6 @@
 import { inChangeset } from '../../client/keys/changeset.ts';
 import type { ImportedItem, ImportResult } from '../../client/kv-api.ts';
-import type { MokvError } from '../../shared/errors.ts';
+import { MokvError } from '../../shared/errors.ts';
 import { hasCode, wrapError } from '../../shared/failures.ts';
 import { isStream } from '../../shared/files/stream-file.ts';
 import { checkKey } from '../../shared/keys/check-key.ts';
@@ -94,6 +94,9 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
     const keepsTypes = await client.recordsValueTypes(call);
     const options = { ...write, ifAbsent, dryRun, onProgress };
     return client.import(items(keepsTypes), options).catch((error: unknown) => {
+      const written = error instanceof MokvError ? Number(error.metadata.written) : 0;
+      if (error instanceof MokvError && written > 0)
+        throw wrapError(error, { message: `${error.message}; ${count(written, 'key')} imported` });
       if (!hasCode(error, 'USAGE')) throw error;
       if (sent === 0) throw withApplyHint(run, error, file);
       // The client reports an error in the input only between batches, so the count is exact.

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { LinkedAbortController, race } from '../../shared/async/abort.ts';
-import { partialImportError } from '../../shared/cluster/leader-errors.ts';
+import { partialImportError, withKeysWritten } from '../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { knownFields, mustBe } from '../../shared/formats/check-fields.ts';
 import { checkKey, isDuration, isValueType, toValueBytes } from '../check-arguments.ts';
@@ -103,7 +103,7 @@ export async function importItems(
     }
   } catch (error) {
     const failure = toCallError(error, kind.errorOf);
-    throw dryRun ? failure : partialImportError(failure, result.written);
+    throw dryRun ? failure : withProgress(failure, result.written);
   } finally {
     finished.abort();
     // Don't await this: the input iterator only closes after yielding its next item, which may never arrive.
@@ -189,4 +189,11 @@ async function* withoutRepeatedKeys(
 
 function isIterable(items: object): boolean {
   return Symbol.asyncIterator in Object(items) || Symbol.iterator in Object(items);
+}
+
+function withProgress(failure: unknown, written: number): unknown {
+  const error = partialImportError(failure, written);
+  // Without the server's count for the last batch, the total is unknown.
+  const isCounted = error instanceof MokvError && error.metadata.written !== undefined;
+  return isCounted ? withKeysWritten(error, written) : error;
 }

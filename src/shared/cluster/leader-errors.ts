@@ -1,4 +1,4 @@
-import { MokvError } from '../errors.ts';
+import { hintOf, MokvError } from '../errors.ts';
 import { heldVersionError } from './version-hold.ts';
 
 /** Error `reason`: leadership is changing. The request had no effect and can be retried on the next leader. */
@@ -86,6 +86,20 @@ export function partialImportError(error: unknown, written: number): unknown {
   return new MokvError('OUTCOME_UNKNOWN', `the import was interrupted: ${error.message}`, {
     hint: 'some keys were written; run the import again',
     cause: error,
+  });
+}
+
+/** Adds to the number of keys that a failed import has written, which is `metadata.written`. */
+export function withKeysWritten(error: unknown, written: number): unknown {
+  if (!(error instanceof MokvError) || error.code === 'OUTCOME_UNKNOWN') return error;
+  const metadata = {
+    ...error.metadata,
+    written: `${Number(error.metadata.written ?? 0) + written}`,
+  };
+  return new MokvError(error.code, error.message, {
+    hint: hintOf(error),
+    metadata,
+    cause: error.cause,
   });
 }
 

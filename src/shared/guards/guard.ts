@@ -36,6 +36,7 @@ export const noRules = { quotaBytes: 0, schema: '', format: '', secret: false } 
 
 /** They are not stored, so every cluster has them. A stored guard with the same name replaces one. */
 export const builtInGuards: readonly Guard[] = [
+  '*[-_./]pass',
   '*api[-_.]key*',
   '*apikey*',
   '*credential*',
@@ -46,6 +47,7 @@ export const builtInGuards: readonly Guard[] = [
   '*private[-_.]key*',
   '*privatekey*',
   '*secret*',
+  '*tls.key',
   '*token*',
 ].map((name) => ({ ...noRules, name, secret: true }));
 
@@ -107,14 +109,15 @@ function isLiteral(name: string): boolean {
   return compilePattern(name)(literalPrefix(name));
 }
 
-/** `usage` says what the prefix holds, or would hold. */
+/** `more` says what comes on top of the usage, if that is known. */
 export function quotaError(
   { name, quotaBytes }: Pick<Guard, 'name' | 'quotaBytes'>,
-  usage: string,
+  usedBytes: number,
+  more?: string,
 ): MokvError {
-  const message = `the write would exceed the quota of ${quoted(name)}: ${usage}, quota is ${formatBytes(quotaBytes)}`;
+  const message = `the write would exceed the quota of ${quoted(name)}: ${formatBytes(usedBytes)} used, ${more ? `${more}, ` : ''}quota is ${formatBytes(quotaBytes)}`;
   return withoutStack('RESOURCE_EXHAUSTED', message, {
-    hint: advice`nothing was written; delete keys (${sh`mokv du ${prefixOfGuard(name)}`} shows the largest folders), or ask an administrator to raise the quota`,
+    hint: advice`delete keys (${sh`mokv du ${prefixOfGuard(name)}`} shows the largest folders), or ask an administrator to raise the quota`,
     metadata: { reason: 'quota' },
   });
 }

@@ -67,21 +67,23 @@ function findQuotaError(
   const peaks = new Map<ListedGuard, number>();
   for (const part of parts) {
     const earlier = new Map(growth);
-    for (const { key, rawKey, before, after } of part) {
-      const sizeOf = (value: Uint8Array | undefined): number =>
-        value ? Buffer.byteLength(rawKey ?? key) + value.length : 0;
-      for (const guard of index.find(key))
-        growth.set(guard, (growth.get(guard) ?? 0) + sizeOf(after) - sizeOf(before?.value));
+    for (const change of part) {
+      for (const guard of index.find(change.key))
+        growth.set(guard, (growth.get(guard) ?? 0) + addedBytes(change));
     }
-    for (const [guard, bytes] of growth)
-      if (bytes > (earlier.get(guard) ?? 0))
-        peaks.set(guard, Math.max(bytes, peaks.get(guard) ?? bytes));
+    for (const [guard, bytes] of [...growth].filter(([one, now]) => now > (earlier.get(one) ?? 0)))
+      peaks.set(guard, Math.max(bytes, peaks.get(guard) ?? bytes));
   }
   const exceeded = [...peaks].find(([guard, bytes]) => guard.usedBytes + bytes > guard.quotaBytes);
   if (exceeded === undefined) return undefined;
   const [guard, bytes] = exceeded;
-  return quotaError(
-    guard,
-    `${formatBytes(guard.usedBytes)} used, ${formatBytes(guard.usedBytes + bytes)} needed`,
-  );
+  const until =
+    (growth.get(guard) ?? 0) < bytes ? ' until the last revision deletes the old keys' : '';
+  return quotaError(guard, guard.usedBytes, `${formatBytes(bytes)} more needed${until}`);
+}
+
+function addedBytes({ key, rawKey, before, after }: Change): number {
+  const sizeOf = (value: Uint8Array | undefined): number =>
+    value ? Buffer.byteLength(rawKey ?? key) + value.length : 0;
+  return sizeOf(after) - sizeOf(before?.value);
 }

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { expect, it, vi } from 'vitest';
+import { until } from '../../../../test/support/poll.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { Secrets } from '../../../shared/guards/secrets.ts';
 import { Masker } from './masker.ts';
@@ -26,7 +27,7 @@ it('keeps the known guards if a refresh fails', async () => {
     .fn<Fetch>(async () => Secrets.builtIn)
     .mockResolvedValueOnce(new Secrets((key) => key === 'dsn'));
   const last = await connected(fetch, async (shown) => {
-    await vi.waitUntil(() => shown().then(() => fetch.mock.calls.length > 1), { timeout: 10_000 });
+    await until('a second fetch', () => shown().then(() => fetch.mock.calls[1]));
     return shown();
   });
   expect(last).toBe('••••');

@@ -2,9 +2,10 @@ import { tracingChannel } from 'node:diagnostics_channel';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { nodeForFile } from '../../../../test/support/cli/command-node.ts';
 import { type CommandRun, commandContext } from '../../../../test/support/cli/command-run.ts';
+import { until } from '../../../../test/support/poll.ts';
 import type { CallRecord } from '../../../client/client-call.ts';
 import { run } from '../../dispatch.ts';
 
@@ -134,14 +135,12 @@ it('applies a guard that is set while watch runs', async () => {
     await exit;
   });
   const expectShown = (text: string) =>
-    vi.waitFor(
-      async () => {
-        await node.kv.set('live/a', 'visible');
-        expect(decoded(context.stdout.text)).toContain(`live/a\t${text}`);
-      },
-      { timeout: 10_000, interval: 100 },
-    );
+    until(text, async () => {
+      await node.kv.set('live/a', 'visible');
+      return decoded(context.stdout.text).includes(`live/a\t${text}`) || undefined;
+    });
   await expectShown('visible');
   await node.kv.guards.set('live/', { secret: true });
   await expectShown('••••');
+  expect(decoded(context.stdout.text).trimEnd().split('\n').at(-1)).not.toContain('visible');
 });

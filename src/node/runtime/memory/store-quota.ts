@@ -182,7 +182,7 @@ export class StoreQuota {
       const isDueToClients = !this.#isLimitedBySetting && this.isLimitedByClients(budget);
       const cause = isDueToClients ? ` ${formatClientCause(budget)}` : '';
       const message = `the store is full: ${bytes} bytes used, limit is ${bytesMax}${cause}`;
-      return storeFullError(message, this.fix);
+      return storeFullError(message, `${this.fix}; 'mokv du' shows the largest folders`);
     }
     if (this.isSet) return undefined;
     if (bytes + inFlightBytes < limits.overshoot * this.#smallest().bytes)

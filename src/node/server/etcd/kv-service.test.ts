@@ -223,7 +223,7 @@ describe('keys in the etcd API', () => {
 
   it("fail with etcd errors when the store is full or a write's outcome is unknown", async () => {
     await call(client, kvMethods.put, { key, value: Buffer.alloc(1536 * 1024) });
-    expect(await call(client, kvMethods.put, { key })).toMatchObject({
+    expect(await call(client, kvMethods.put, { key: Buffer.from(`${key}2`) })).toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
       details: 'etcdserver: mvcc: database space exceeded',
     });

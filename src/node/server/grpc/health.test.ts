@@ -133,6 +133,7 @@ describe('mokv.v1.Cluster', () => {
       ownElectionTimeoutMs: 1000,
       lagMs: 0,
       alarms: [],
+      space: { fullestQuotas: [], moreQuotas: 0, largestFolders: [] },
       version,
       commit: '',
       role: 'leader',

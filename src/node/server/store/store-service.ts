@@ -141,7 +141,7 @@ export class StoreService {
     return this.#writes.inFlight;
   }
 
-  get writes(): Pick<StoreWrites, 'checkSchemas'> {
+  get writes(): Pick<StoreWrites, 'checkGuards'> {
     return this.#writes;
   }
 

@@ -6,8 +6,10 @@ import {
   overload,
 } from '../../../shared/cluster/leader-errors.ts';
 import { type ErrorMetadata, MokvError, withoutStack } from '../../../shared/errors.ts';
+import { quotaError } from '../../../shared/guards/guard.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
 import { sum } from '../../../shared/sum.ts';
+import { formatBytes } from '../../../shared/text/quantity.ts';
 import { resultBytes } from '../../kv/client-sessions.ts';
 import type {
   Command,
@@ -131,10 +133,23 @@ export class StoreWrites {
     this.#node.submit(caller, signed, onDone, sequence);
   }
 
-  /** For a dry run. @throws INVALID_ARGUMENT if the value fails a schema */
-  checkSchemas(write: SetWrite): void {
-    const verdict = this.#gate.rulesOf(this.#node.summary.subjects.trust).verdictOnSet(write);
+  /**
+   * Throws the error that a guard would give one write of a dry run, and returns whether it has a quota. `growth` keeps
+   * the bytes that the run has added under each.
+   */
+  checkGuards(write: SetWrite, added: number, growth: Map<string, number>): boolean {
+    const rules = this.#gate.rulesOf(this.#node.summary.subjects.trust);
+    const verdict = rules.verdictOnSet(write);
     if (verdict !== 'valid') throw verdict;
+    const quotas = rules.quotasOf(write);
+    for (const quota of quotas) {
+      const bytes = (growth.get(quota.name) ?? 0) + added;
+      growth.set(quota.name, bytes);
+      const usedBytes = this.#node.read(internal).bytesIn(quota.range);
+      if (added > 0 && usedBytes + bytes > quota.quotaBytes)
+        throw quotaError(quota, usedBytes, `${formatBytes(bytes)} more needed`);
+    }
+    return quotas.length > 0;
   }
 
   /** Call after all writes have completed. */

@@ -42,13 +42,39 @@ it('lists at most 100 failures', async () => {
   expect(stderr).toContain('150 values');
 });
 
+describe('an import', () => {
+  const lines = (values: readonly string[]): string =>
+    values.map((value, at) => `${JSON.stringify({ key: `b/${at}`, value })}\n`).join('');
+
+  it('that a schema stops says how many keys it has written', async () => {
+    await node.kv.guards.set('b/', integer);
+    const values = Array.from({ length: 3000 }, (_, at) => (at === 2500 ? 'x' : '1'));
+    const { exit, stderr } = await node.run('import -', { stdin: lines(values) });
+    const { count } = await node.kv.count({});
+    expect([exit, count >= 2500]).toEqual([2, true]);
+    expect(stderr.replaceAll(',', '')).toContain(`; ${count} keys imported`);
+    expect(stderr).not.toContain('nothing was written');
+  });
+
+  it('predicts a quota in a dry run, and counts a repeated key once', async () => {
+    await node.kv.guards.set('b/', { quotaBytes: 10 });
+    const fits = lines(['11', '22']);
+    expect((await node.run('import - --dry-run', { stdin: fits + fits })).exit).toBe(0);
+    expect(await refused('import - --dry-run', lines(['11', '222']))).toContain('11 B more needed');
+  });
+});
+
 describe('a quota', () => {
   it('limits the net growth of a plan', async () => {
     await node.kv.set('a/old/k', '123');
     await node.kv.guards.set('a/', { quotaBytes: 11 });
-    expect(await refused('copy -r a/old/ a/new/ --dry-run')).toContain('10 B used, 20 B needed');
+    expect(await refused('copy -r a/old/ a/new/ --dry-run')).toContain(
+      '10 B used, 10 B more needed',
+    );
     expect((await node.run('rename -r a/old/ a/full/ -y')).exit).toBe(0);
-    expect(await refused('rename -r a/full/ a/above/ -y --dry-run')).toContain('12 B needed');
+    expect(await refused('rename -r a/full/ a/above/ -y --dry-run')).toContain(
+      '11 B used, 1 B more needed',
+    );
   });
 
   it('accepts a plan that does not grow a prefix that is over it', async () => {
@@ -61,7 +87,9 @@ describe('a quota', () => {
     const value = Buffer.alloc(Math.floor(limits.txnBytesMax * 0.6));
     for (const name of 'xyz') await node.kv.set(`a/old/${name}`, value);
     await node.kv.guards.set('a/', { quotaBytes: 4 * value.length + 1000 });
-    expect(await refused('rename -r a/old/ a/new/ -y')).toContain('nothing was written');
+    expect(await refused('rename -r a/old/ a/new/ -y')).toContain(
+      'until the last revision deletes the old keys',
+    );
   });
 });
 

@@ -1,7 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { mokv } from '../../../../api/gen/messages.js';
 import { errorFromFailure } from '../../../../api/status.ts';
-import { isNotLeaderError, partialImportError } from '../../../../shared/cluster/leader-errors.ts';
+import {
+  isNotLeaderError,
+  partialImportError,
+  withKeysWritten,
+} from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { textOf } from '../../../../shared/keys/byte-string.ts';
 import type { CommandOutcome, SetDraft, SetWrite } from '../../../kv/commands/command.ts';
@@ -70,7 +74,8 @@ export async function importKeys(
     return keys?.response() ?? {};
   } catch (error) {
     if (keys?.isSuspended) return keys.response();
-    throw partialImportError(error, keys?.keysSet ?? 0);
+    const written = keys?.keysSet ?? 0;
+    throw withKeysWritten(partialImportError(error, written), written);
   } finally {
     slot?.[Symbol.dispose]();
     keys?.newKeys?.[Symbol.dispose]();
@@ -84,9 +89,11 @@ class KeyImport {
   readonly #dryRun: boolean;
   readonly #isResumable: boolean;
   readonly #annotations: WriteRequest;
-  /** Keys that the dry run would have created, so that later duplicates count as existing. */
-  readonly #wouldExist = new Set<string>();
-  /** The memory reserved for tracking the keys that a dry run would create (`#wouldExist`). */
+  /** The sizes of keys that a dry run would have written, if a later duplicate depends on them. */
+  readonly #wouldWrite = new Map<string, number>();
+  /** How much a dry run would have added to each quota. */
+  readonly #growth = new Map<string, number>();
+  /** The memory reserved for tracking the keys that a dry run would write (`#wouldWrite`). */
   newKeys: Reservation | undefined;
   /**
    * Whether a resumable import stopped partway, with none of the failed writes applied. The client can use the written
@@ -271,23 +278,26 @@ class KeyImport {
       const { key } = write;
       if (slices.isOver(write.value.length)) await slices.next();
       this.#context.store.admit(this.#call, write);
-      writes.checkSchemas(write);
-      const exists =
-        node.read(this.#call.caller).get(key) !== undefined || this.#wouldExist.has(key);
-      if (this.#ifAbsent && exists) this.#skipped += 1;
+      const stored = node.read(this.#call.caller).get(key);
+      const bytesBefore =
+        this.#wouldWrite.get(key) ?? (stored ? key.length + stored.value.length : 0);
+      const isSkipped = this.#ifAbsent && bytesBefore > 0;
+      const bytes = isSkipped ? bytesBefore : key.length + write.value.length;
+      const hasQuota = writes.checkGuards(write, bytes - bytesBefore, this.#growth);
+      if (isSkipped) this.#skipped += 1;
       else this.#written += 1;
-      if (this.#ifAbsent && !exists) this.#rememberNew(key);
+      if (!isSkipped && (this.#ifAbsent || hasQuota)) this.#remember(key, bytes);
     }
     this.#revision = node.summary.revision;
   }
 
-  #rememberNew(key: string): void {
-    this.#wouldExist.add(key);
+  #remember(key: string, bytes: number): void {
+    this.#wouldWrite.set(key, bytes);
     this.newKeys = this.#call.memory.addBacklog(key.length + overheadBytes, this.newKeys);
     if (this.newKeys.bytes <= limits.newKeysBytesMax) return;
     throw new MokvError(
       'RESOURCE_EXHAUSTED',
-      `too many new keys for a dry run (limit reached at ${this.#wouldExist.size} keys)`,
+      `too many new keys for a dry run (limit reached at ${this.#wouldWrite.size} keys)`,
       { hint: 'nothing was written; split the file into smaller parts' },
     );
   }

@@ -132,7 +132,7 @@ class GateRound implements RoundCheck {
       ([quota, some]) => !this.#forecastOf(quota).fits(some, quota.quotaBytes),
     );
     const [quota] = exceeded.find(([one]) => one !== wholeStore) ?? [];
-    if (quota !== undefined) return quotaError(quota, describeUsage(this.#forecastOf(quota)));
+    if (quota !== undefined) return exceededError(quota, this.#forecastOf(quota));
     if (exceeded.length > 0 && !full?.reserve.take(branches.flat().map(({ write }) => write)))
       return full?.error;
     for (const [quota, some] of all) this.#count(quota, some);
@@ -186,8 +186,11 @@ function branchesOf(command: Write | Transaction): Branch[] {
   );
 }
 
-function describeUsage({ usedBytes, bytesMax }: Forecast): string {
-  const inFlight =
-    bytesMax > usedBytes ? `, ${formatBytes(bytesMax - usedBytes)} more in flight` : '';
-  return `${formatBytes(usedBytes)} used${inFlight}`;
+function exceededError(quota: Quota, { usedBytes, bytesMax }: Forecast): MokvError {
+  const inFlight = bytesMax - usedBytes;
+  return quotaError(
+    quota,
+    usedBytes,
+    inFlight > 0 ? `${formatBytes(inFlight)} more in flight` : '',
+  );
 }
