@@ -127,7 +127,15 @@ export function foundingProfileOf(profile: Profile): Profile | undefined {
     removeDeadAfterMs: undefined,
     clusterVersion: clusterVersions.current,
     workload: { ...profile.workload, clients: 2, thinkMeanMs: 200 },
-    sessions: { retrying: 0, expiring: false, staleReaders: 0, watchers: 0, bulk: 0, history: 0, guarded: 0 },
+    sessions: {
+      retrying: 0,
+      expiring: false,
+      staleReaders: 0,
+      watchers: 0,
+      bulk: 0,
+      history: 0,
+      guarded: 0,
+    },
   };
 }
 

@@ -215,13 +215,8 @@ class Simulation {
     // Healing may upgrade the nodes, and writes then wait while each cluster version is committed and synced.
     const hasWritten = (): boolean => this.#acknowledged > before;
     await this.#waitFor(hasWritten, diskAllowanceMs(this.#profile.syncMeanMs));
-    const { leader } = this;
-    if (!hasWritten()) {
-      throw new Violation(
-        'I19',
-        `no write was acknowledged within ten election timeouts after faults stopped; ${leader}`,
-      );
-    }
+    const problem = 'no write was acknowledged within ten election timeouts after faults stopped';
+    if (!hasWritten()) throw new Violation('I19', `${problem}; ${this.leader}`);
     for (const client of [...this.#clients, ...this.#sessions]) client.stop();
   }
 

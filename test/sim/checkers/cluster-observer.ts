@@ -167,10 +167,8 @@ export class ClusterObserver implements Observer {
 
   received(process: RunningProcess, message: RaftMessage): void {
     this.viewOf(process).promises.received(message);
-    this.#record(arrivals[message.type], process.machine.id, [
-      message.term,
-      numberOf(message.from),
-    ]);
+    const { type, term, from } = message;
+    this.#record(arrivals[type], process.machine.id, [term, numberOf(from)]);
   }
 
   sent(process: RunningProcess, message: RaftMessage): void {

@@ -15,9 +15,9 @@ import { clusterVersions } from '../../../src/shared/cluster/cluster-identity.ts
 import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
 import { checkBackup, PastModel } from '../../support/kv/past-model.ts';
 import { unrecordedPrefix } from '../history.ts';
+import type { MarkName } from '../marks.ts';
 import { ExactlyOnceChecker } from './exactly-once.ts';
 import { GuardChecker } from './guards.ts';
-import type { MarkName } from '../marks.ts';
 import { KeyMap } from './key-map.ts';
 import type { Mutation } from './replayed-history.ts';
 import { StateHistory } from './state-history.ts';

@@ -3,6 +3,7 @@ import type { RevisionChange } from '../../../src/node/kv/history/history.ts';
 import { contains } from '../../../src/node/kv/key-range.ts';
 import type { AppliedEntry } from '../../../src/node/kv/store-state.ts';
 import { operationsOf } from '../../../src/node/kv/transaction.ts';
+import type { TrustChange } from '../../../src/node/kv/trust.ts';
 import type { Guard } from '../../../src/shared/guards/guard.ts';
 import type { ByteString } from '../../../src/shared/keys/byte-string.ts';
 import { stringOf } from '../../../src/shared/keys/stored-bytes.ts';
@@ -81,22 +82,30 @@ export class GuardChecker {
     entry: Pick<AppliedEntry, 'outcomes' | 'changes'>,
   ): void {
     for (const applied of changesByCommand(commands, entry)) {
-      const { command, outcome, expiries, change } = applied;
+      const { expiries, change } = applied;
       // An entry's last expiries may follow its last change.
-      const isBefore = ({ revision }: RevisionChange): boolean =>
-        change === undefined || revision < change.revision;
-      for (const expiry of expiries.filter(isBefore)) this.#change(index, expiry);
-      if (command.type === 'setSubject' && outcome.type === 'done') {
-        for (const name of command.trust?.removeGuards ?? []) this.#guards.delete(name);
-        for (const guard of command.trust?.guards ?? []) this.#guards.set(guard.name, guard);
-        if (command.trust) this.#hit('guardChanged');
-      }
-      if (command.type === 'refuse' && 'revision' in outcome) this.#hit('guardedRetryOfApplied');
-      const write = 'note' in command ? this.#writes.get(command.note) : undefined;
-      if (write !== undefined) this.#checkWrite(index, write, applied);
-      else if (change !== undefined) this.#change(index, change);
-      for (const expiry of expiries) if (!isBefore(expiry)) this.#change(index, expiry);
+      const isAfter = ({ revision }: RevisionChange): boolean =>
+        change !== undefined && revision > change.revision;
+      for (const expiry of expiries.filter((one) => !isAfter(one))) this.#change(index, expiry);
+      this.#apply(index, applied);
+      for (const expiry of expiries.filter(isAfter)) this.#change(index, expiry);
     }
+  }
+
+  #apply(index: number, applied: CommandChanges): void {
+    const { command, outcome, change } = applied;
+    if (command.type === 'setSubject' && outcome.type === 'done' && command.trust)
+      this.#changeGuards(command.trust);
+    if (command.type === 'refuse' && 'revision' in outcome) this.#hit('guardedRetryOfApplied');
+    const write = 'note' in command ? this.#writes.get(command.note) : undefined;
+    if (write !== undefined) this.#checkWrite(index, write, applied);
+    else if (change !== undefined) this.#change(index, change);
+  }
+
+  #changeGuards({ guards = [], removeGuards = [] }: TrustChange): void {
+    for (const name of removeGuards) this.#guards.delete(name);
+    for (const guard of guards) this.#guards.set(guard.name, guard);
+    if (guards.length + removeGuards.length > 0) this.#hit('guardChanged');
   }
 
   #checkWrite(index: number, write: WriteState, { outcome, change }: CommandChanges): void {

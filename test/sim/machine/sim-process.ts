@@ -1,5 +1,4 @@
 import type { Round, RoundCheck } from '../../../src/node/kv/write-check.ts';
-import { WriteGate } from '../../../src/node/server/store/gate/write-gate.ts';
 import type { Admission } from '../../../src/node/membership/admission.ts';
 import { Readiness } from '../../../src/node/observability/readiness.ts';
 import { recordsOtherDirectory } from '../../../src/node/raft/membership/directory.ts';
@@ -16,6 +15,7 @@ import { Replica, type ReplicaOptions } from '../../../src/node/replica/replica.
 import { snapshotLimitsOf } from '../../../src/node/replica/snapshots.ts';
 import { Pacer } from '../../../src/node/runtime/pacer/pacer.ts';
 import type { LocalNode } from '../../../src/node/server/local-node.ts';
+import { WriteGate } from '../../../src/node/server/store/gate/write-gate.ts';
 import { StoreReads } from '../../../src/node/server/store/store-reads.ts';
 import type { Watch, WatchEncoder, Watcher } from '../../../src/node/server/watch/watch.ts';
 import { WatchHub } from '../../../src/node/server/watch/watch-hub.ts';
