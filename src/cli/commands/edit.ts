@@ -23,10 +23,11 @@ import { checkNewKey, folderHint } from '../advice/folder-hint.ts';
 import { offer } from '../framework/arguments/confirm.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
+import { revealFlag } from '../framework/arguments/reveal-flag.ts';
 import { noteFlag } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
 import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
-import { maskerOf, revealFlag } from '../framework/output/masking.ts';
+import { maskerOf } from '../framework/output/masking.ts';
 import {
   formatStderrMessage,
   formatWriteResult,

@@ -16,9 +16,9 @@ import {
   parseWholeNumber,
 } from '../../framework/arguments/flags.ts';
 import { parsePrefixSelection } from '../../framework/arguments/key-selection.ts';
+import { revealFlag } from '../../framework/arguments/reveal-flag.ts';
 import { ifRevFlag } from '../../framework/arguments/write-options.ts';
 import { defineCommand, type Run, withOptions } from '../../framework/command-context.ts';
-import { revealFlag } from '../../framework/output/masking.ts';
 import { readBackup } from '../shared/read-backup.ts';
 import { applyFlags, applyPlan } from '../shared/trees/apply-plan.ts';
 import { withTreeContext } from '../shared/trees/tree-context.ts';

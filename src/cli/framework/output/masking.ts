@@ -1,16 +1,9 @@
-import { flag, type OptionsOf } from '../arguments/flags.ts';
 import type { LocalRun } from '../command-context.ts';
 import type { Display } from '../traits.ts';
 import { Masker } from './masker.ts';
 import { isJson, printNote } from './output.ts';
 
-export const revealFlag = flag('--reveal', 'show secrets instead of masking them').helpGroup(
-  'Output:',
-);
-
-type MaskedRun = LocalRun<
-  Partial<OptionsOf<typeof revealFlag>> & { base64?: unknown; hex?: unknown }
->;
+type MaskedRun = LocalRun<{ reveal?: unknown; base64?: unknown; hex?: unknown }>;
 
 function isMasked({ options, stdout }: MaskedRun, display: Display): boolean {
   if (options.reveal || isJson(options.output)) return false;

@@ -2,9 +2,9 @@ import { jsonText } from '../../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../../terminal/escape-control.ts';
 import { type Line, plain } from '../../../../terminal/styled-text.ts';
 import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
+import { revealFlag } from '../../../framework/arguments/reveal-flag.ts';
 import type { LocalRun, OutputOptions } from '../../../framework/command-context.ts';
 import type { AlignedRows, ShellScreen } from '../../../framework/output/interactive-output.ts';
-import { revealFlag } from '../../../framework/output/masking.ts';
 import { BufferedOutput, isJson, write, writeRaw } from '../../../framework/output/output.ts';
 import { writeStyledLines } from '../../../framework/output/styled-output.ts';
 import {
