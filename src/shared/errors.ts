@@ -34,7 +34,7 @@ export type ErrorReason =
   | ('no-cluster' | 'other-cluster' | 'no-authority' | 'overload' | 'store-full' | 'too-large')
   | ('no-credential' | 'invalid-token' | 'wrong-password' | 'encoding' | 'no-body' | 'recipe')
   | ('ambiguous-time' | 'kept-versions' | 'no-counter' | 'no-lease' | 'overflow' | 'users-changed')
-  | ('quota' | 'schema' | 'existing-keys')
+  | ('quota' | 'schema' | 'refused' | 'existing-keys')
   // Only the process that creates these reads them.
   | ('dropped' | 'key-mismatch' | 'misfit' | 'misplaced-word' | 'missing-field' | 'unresolved')
   | ('handshake' | 'lock-held' | 'rolled-back' | 'unavailable' | 'unusable-ca');

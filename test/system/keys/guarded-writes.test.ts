@@ -157,11 +157,10 @@ function resultOfLibrary(error: unknown): Result {
   const { code, metadata } = error;
   if (code === 'RESOURCE_EXHAUSTED' && metadata.reason === 'quota') return 'quota';
   if (code === 'INVALID_ARGUMENT' && metadata.reason === 'schema') return 'schema';
-  // The client reports this if a response was lost and the retry was refused.
-  if (code === 'OUTCOME_UNKNOWN') return 'failover';
-  // A retry of a refused write is refused without a reason if the guards would allow it by now.
-  if (code === 'RESOURCE_EXHAUSTED' && error.message.includes('refused by a guard'))
-    return 'failover';
+  // An import has no request IDs, so it cannot be retried after a crash.
+  if (code === 'OUTCOME_UNKNOWN' && error.requestId === undefined) return 'failover';
+  // This answers the retry of a refused write that the guards would allow by now.
+  if (code === 'RESOURCE_EXHAUSTED' && metadata.reason === 'refused') return 'failover';
   throw error;
 }
 

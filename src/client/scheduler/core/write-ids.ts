@@ -97,7 +97,7 @@ export class WriteIds {
     const { id, unknown } = write;
     if (id === undefined) return error;
     const code = error instanceof MokvError ? error.code : undefined;
-    if (unknown === undefined || (code !== undefined && isDefinitiveFailure(code))) {
+    if (unknown === undefined || isFinal(write, error)) {
       if (code === 'OUTCOME_UNKNOWN') this.#ids.leaveUnresolved(id);
       else this.#ids.close(id);
       return error;
@@ -110,6 +110,13 @@ export class WriteIds {
       cause: unknown,
     });
   }
+}
+
+/** Whether the error proves that no attempt is applied. A guard's refusal uses up an automatic request ID. */
+function isFinal({ chosenId }: SentWrite, error: unknown): boolean {
+  if (!(error instanceof MokvError)) return false;
+  const isRefusal = ['quota', 'schema', 'refused'].includes(error.metadata.reason ?? '');
+  return isDefinitiveFailure(error.code) || (isRefusal && chosenId === undefined);
 }
 
 function mustKeepId({ chosenId, needsId }: SentWrite): boolean {

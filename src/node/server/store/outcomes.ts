@@ -56,6 +56,7 @@ export function outcomeToError(outcome: CommandOutcome, key?: string): MokvError
         'the write was refused by a guard, or because the store was full',
         {
           hint: 'nothing was written; write again to see whether it still is',
+          metadata: { reason: 'refused' },
         },
       );
     case 'requestReused':
