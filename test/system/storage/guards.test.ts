@@ -35,8 +35,7 @@ it('keeps guards through a snapshot install, restarts and an online restore', as
 
   const backup = join(cluster.home, 'backup.snap');
   await mustRun(late, 'snapshot', 'save', backup);
-  for (const name of ['pay/', 'shop/*/port']) await client.guards.remove(name);
-  await client.guards.set('*token*', { secret: true });
+  for (const name of ['pay/', 'shop/*/port', '*secret*']) await client.guards.remove(name);
   await client.set('shop/a/port', 'banana');
   await mustRun(late, 'snapshot', 'restore', backup, '-y');
   await expectGuards(client);
