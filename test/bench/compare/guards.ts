@@ -7,7 +7,7 @@ const quota = { quotaBytes: 2 ** 40 };
 const schema = { schema: { type: 'string', maxLength: 1024, pattern: '^[a-z]+$' } };
 
 /** `elsewhere` has 1,000 guards that match none of the benchmark's keys. Each of the others matches them all. */
-const setups: Readonly<Record<string, Guards>> = {
+export const guardSetups: Readonly<Record<string, Guards>> = {
   none: [],
   elsewhere: Array.from({ length: 250 }).flatMap(
     (_, team): Guards => [
@@ -21,9 +21,7 @@ const setups: Readonly<Record<string, Guards>> = {
   schema: [[keyPrefix, schema]],
 };
 
-export const guardSetups = Object.keys(setups);
-
 export async function setGuards(client: KvClient, chosen: readonly string[]): Promise<void> {
-  for (const [name, rules] of chosen.flatMap((setup) => setups[setup] ?? []))
+  for (const [name, rules] of chosen.flatMap((setup) => guardSetups[setup] ?? []))
     await client.guards.set(name, rules);
 }

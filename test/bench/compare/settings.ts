@@ -56,7 +56,7 @@ Reports the working tree's server CPU per operation relative to COMMIT, loading 
   --clusters N  clusters per build, one after the other (${full.clusters})
   --rounds N    measured rounds per load and cluster (${full.rounds})
   --clients     keep the Clients view of mokv top open on the working tree's cluster
-  --guards SETS comma-separated guards for the working tree's cluster, out of: ${guardSetups.join(', ')}
+  --guards SETS comma-separated guards for the working tree's cluster, out of: ${Object.keys(guardSetups).join(', ')}
   --quick       one short round with few keys, as a smoke test
 `;
 
@@ -87,7 +87,7 @@ export function parseSettings(args: readonly string[]): CompareSettings | undefi
     ...base,
     revision,
     observesClients: values.clients === true,
-    guards: parseChoices('--guards', values.guards ?? 'none', guardSetups),
+    guards: parseChoices('--guards', values.guards ?? 'none', Object.keys(guardSetups)),
     clusters: parseCount('--clusters', values.clusters ?? `${base.clusters}`),
     rounds: parseCount('--rounds', values.rounds ?? `${base.rounds}`),
     loads: names.flatMap((name) => loads.get(name) ?? []),

@@ -1,4 +1,5 @@
 import type { ByteString } from '../../../../shared/keys/byte-string.ts';
+import { sum } from '../../../../shared/sum.ts';
 import type { SetWrite, Write } from '../../../kv/commands/command.ts';
 import { applyIncrement } from '../../../kv/commands/increment.ts';
 import { contains, intersection, type KeyRange } from '../../../kv/key-range.ts';
@@ -33,13 +34,15 @@ export type Effect = { readonly depth: Depth } & (
  */
 export class Forecast {
   readonly usedBytes: number;
-  /** No order or outcome of the writes in flight takes the usage above this. */
-  bytesMax: number;
+  #bytesMax: number;
   readonly #store: Store;
   readonly #range: KeyRange;
   readonly #retention: Retention | undefined;
   readonly #sizes = new Map<ByteString, Size>();
   readonly #deleted: KeyRange[] = [];
+  /** Far from the limit, these effects count in full, which saves looking up what they replace. */
+  readonly #unresolved: Effect[] = [];
+  #unresolvedBytes = 0;
 
   /** With `retention`, a value that is replaced or deleted frees no space while it is retained. */
   constructor(store: Store, range: KeyRange, retention?: Retention) {
@@ -47,7 +50,13 @@ export class Forecast {
     this.#range = range;
     this.#retention = retention;
     this.usedBytes = store.bytesIn(range);
-    this.bytesMax = this.usedBytes;
+    this.#bytesMax = this.usedBytes;
+  }
+
+  /** No order or outcome of the writes in flight takes the usage above this. */
+  get bytesMax(): number {
+    this.#resolve();
+    return this.#bytesMax;
   }
 
   /** Undefined if the write cannot change the usage. */
@@ -65,18 +74,31 @@ export class Forecast {
 
   /** Counts an effect as in flight. */
   add(effect: Effect): void {
-    if ('range' in effect) {
-      this.#deleted.push(effect.range);
-      return;
+    this.#unresolved.push(effect);
+    this.#unresolvedBytes += largestSizeOf(effect);
+  }
+
+  #resolve(): void {
+    if (this.#unresolved.length === 0) return;
+    this.#unresolvedBytes = 0;
+    for (const effect of this.#unresolved.splice(0)) {
+      if ('range' in effect) {
+        this.#deleted.push(effect.range);
+        continue;
+      }
+      const { key, size } = effect;
+      const { min, max } = this.#sizeOf(key);
+      this.#sizes.set(key, { min: Math.min(min, size.min), max: Math.max(max, size.max) });
+      this.#bytesMax += Math.max(size.max - max, 0);
     }
-    const { key, size } = effect;
-    const { min, max } = this.#sizeOf(key);
-    this.#sizes.set(key, { min: Math.min(min, size.min), max: Math.max(max, size.max) });
-    this.bytesMax += Math.max(size.max - max, 0);
   }
 
   /** Whether the effects of one branch, applied after those in flight, stay within the limit or add nothing. */
   fits(effects: readonly Effect[], limitBytes: number): boolean {
+    const addedMax = sum(effects, largestSizeOf);
+    if (addedMax === 0 || this.#bytesMax + this.#unresolvedBytes + addedMax <= limitBytes)
+      return true;
+    this.#resolve();
     // Ranges may overlap, so only one counts as freed.
     const [cleared] = effects.flatMap((one) =>
       'range' in one && one.depth !== 'nested' ? one.range : [],
@@ -120,6 +142,7 @@ export class Forecast {
   }
 
   #sizeOf(key: ByteString): Size {
+    this.#resolve();
     const size = this.#sizes.get(key) ?? this.#storedSizeOf(key);
     return this.#isDeleted(key) ? { min: 0, max: size.max } : size;
   }
@@ -135,20 +158,27 @@ export class Forecast {
     const bytes = key.length + value.length;
     if (increment === undefined) return { min: bytes, max: bytes };
     const isKnown = depth === 'command' && !this.isInFlight(key);
-    const sum = isKnown ? applyIncrement(key, this.#store.get(key)?.value, increment) : undefined;
+    const result = isKnown
+      ? applyIncrement(key, this.#store.get(key)?.value, increment)
+      : undefined;
     // The key may expire first, and then starts from 0.
     const digits =
-      typeof sum === 'string'
-        ? Math.max(sum.length, `${increment}`.length)
+      typeof result === 'string'
+        ? Math.max(result.length, `${increment}`.length)
         : limits.counterBytesMax;
     return { min: key.length + 1, max: key.length + digits };
   }
 
   isInFlight(key: ByteString): boolean {
+    this.#resolve();
     return this.#sizes.has(key) || this.#isDeleted(key);
   }
 
   #isDeleted(key: ByteString): boolean {
     return this.#deleted.some((range) => contains(range, key));
   }
+}
+
+function largestSizeOf(effect: Effect): number {
+  return 'range' in effect ? 0 : effect.size.max;
 }

@@ -126,8 +126,8 @@ class GateRound implements RoundCheck {
     if (verdict !== 'valid') return verdict;
     if (!(isKeyWrite(command) && (full || rules.mayHaveQuota(command)))) return undefined;
     const branches = branchesOf(command);
-    const effects = branches.map((branch) => this.#effectsOf(branch));
-    const all = effects.flatMap((ofBranch) => [...ofBranch]);
+    const all: [Quota, Effect[]][] = [];
+    for (const branch of branches) all.push(...this.#effectsOf(branch));
     const exceeded = all.filter(
       ([quota, some]) => !this.#forecastOf(quota).fits(some, quota.quotaBytes),
     );
