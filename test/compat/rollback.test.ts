@@ -172,6 +172,9 @@ async function holdBackGuards({ program }: Release): Promise<void> {
 
   await restart(held, currentProgram);
   await succeed(held, `snapshot restore ${backup} -y`);
+  // A restore removes no guard.
+  expect(await client.guards.list()).toContainEqual(expect.objectContaining({ name: '*token*' }));
+  await client.guards.remove('*token*');
   await expectGuards(client);
 }
 

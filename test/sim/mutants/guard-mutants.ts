@@ -33,6 +33,7 @@ export const guardMutants: readonly Mutant[] = [
     'min: Math.min(min, size.min)': 'min',
   }),
   one('guards: a delete is refused above the quota', forecast, {
+    'addedMax === 0 ||': '',
     'growth <= 0 || bytesMax <= limitBytes': 'bytesMax <= limitBytes',
   }),
 ];

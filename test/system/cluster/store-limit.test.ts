@@ -31,7 +31,7 @@ it('a leader without store-bytes-max enforces the lowest value of the running me
   await untilLimit(5000);
   expect(await n3.run(['set', 'teams/pay/a', 'v'.repeat(6000)])).toMatchObject({ code: 0 });
   const { stderr } = await n3.run(['set', 'b', 'v']);
-  expect(stderr).toMatch(/the store is full.*raise store-bytes-max on n2$/ms);
+  expect(stderr).toMatch(/the store is full.*raise store-bytes-max on n2;/ms);
   await until('the finding', async () => {
     const { stdout } = await n3.run(['doctor']);
     return stdout.includes('largest folders: "teams/pay/" 5.9 KiB') || undefined;
