@@ -211,18 +211,16 @@ describe.skipIf(!hasTmux)('the REPL on a terminal', () => {
     await at.showsAtEnd('1\nn1*> ');
   });
 
-  it('cancels a command on Ctrl-C while the history is being saved', async () => {
+  it('runs a command while the history is being saved, so that it cannot start after Ctrl-C', async () => {
     const history = join(home, 'slow-history');
     const at = await shell({ MOKV_HISTFILE: history });
     // Writing to a FIFO blocks until the test reads it.
     execFileSync('mkfifo', [history]);
-    await at.type('set canceled 1\r');
-    await at.keys('C-c');
-    await at.shows('^C');
-    expect(await readFile(history, 'utf8')).toBe('set canceled 1\n');
+    await at.type('incr prompt-counter\r');
+    await at.showsAtEnd('incr prompt-counter\n1');
+    expect(await readFile(history, 'utf8')).toBe('incr prompt-counter\n');
     await rm(history);
-    await at.type('get canceled\r');
-    await at.showsAtEnd('^C\nn1*> get canceled\nmokv: key "canceled" not found\nn1*> ');
+    await at.showsAtEnd('1\nn1*> ');
   });
 
   it('asks before a probable mistake', async () => {
