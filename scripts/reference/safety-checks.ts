@@ -32,6 +32,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`delete`, `edit`, `copy`, `rename`, `guard set` or `retention purge` takes a folder such as `a/` for a key that does not exist',
     '`--` before the key; for `delete`, `--if-exists`',
   ],
+  'masked-value': ['`set` would store `••••` in place of a secret', '`--` before the key'],
   'literal-wildcard': [
     '`delete`, `watch` or `retention` takes a `*` literally, and no key has that name',
     '`--` after the flags; for `watch`, `--prefix`; for `delete`, `--if-exists`',

@@ -15,6 +15,7 @@ export const safetyChecks = {
   'unused-flag': 'warn',
   assignment: 'warn',
   'lost-quotes': 'refuse',
+  'masked-value': 'refuse',
   'broken-json': 'refuse',
   'folder-as-key': 'refuse',
   'literal-wildcard': 'refuse',

@@ -24,6 +24,15 @@ it.each(['set db/password=hunter2', 'set db/password hunter2 more', 'set url one
   },
 );
 
+it.each([
+  ['set db/url postgres://u:••••@h2', 2],
+  ['set db/password ••••', 2],
+  ['set -- db/password ••••', 0],
+  ['set card ••••1234', 0],
+])('%s exits with %d, because a pasted mask would replace a secret', async (line, exit) => {
+  expect((await cluster.run(line)).exit).toBe(exit);
+});
+
 it('/dev/null is not accepted as a value', async () => {
   const context = commandContext(['set', 'a']);
   const stdin = createReadStream('', { fd: openSync('/dev/null', 'r'), autoClose: false });

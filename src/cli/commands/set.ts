@@ -1,7 +1,7 @@
 import { fstatSync } from 'node:fs';
 import type { Condition, SetResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { Secrets } from '../../shared/guards/secrets.ts';
+import { mask, Secrets } from '../../shared/guards/secrets.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
 import { checkKey, checkText } from '../../shared/keys/check-key.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
@@ -107,6 +107,12 @@ async function toOperation(run: SetRun, key: string, typed: string | undefined) 
     const message = `this sets a single key named ${quoted(key)}`;
     warnOrRefuse(run, { check: 'assignment', message, hint });
   }
+  if (!isLiteral(run) && isMaskedCopy(key, bufferOf(value))) {
+    const hint =
+      'copy the value from a listing with --reveal, or put -- before the key if you mean it';
+    const message = `the value has ${mask} in place of a secret`;
+    warnOrRefuse(run, { check: 'masked-value', message, hint });
+  }
   return {
     type: 'set',
     key,
@@ -119,6 +125,12 @@ async function toOperation(run: SetRun, key: string, typed: string | undefined) 
     condition: buildCondition(options),
     requestId: options.requestId,
   } as const;
+}
+
+/** Whether the value has the mask exactly where a listing would put it. */
+function isMaskedCopy(key: string, value: Buffer): boolean {
+  if (!value.includes(mask)) return false;
+  return value.equals(Secrets.builtIn.mask(key, Buffer.from(`${value}`.replaceAll(mask, 'x'))));
 }
 
 /** Whether the text looks like `name=value`, excluding Base64 padding and URL query strings. */
