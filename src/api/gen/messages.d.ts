@@ -5064,6 +5064,12 @@ export namespace mokv {
 
             /** StatusResponse space */
             space?: (mokv.v1.ISpaceUsage|null);
+
+            /** StatusResponse diskBytes */
+            diskBytes?: (number|null);
+
+            /** StatusResponse diskFreeBytes */
+            diskFreeBytes?: (number|null);
         }
 
         /** Represents a StatusResponse. */
@@ -5251,6 +5257,12 @@ export namespace mokv {
 
             /** StatusResponse space. */
             space?: (mokv.v1.ISpaceUsage|null);
+
+            /** StatusResponse diskBytes. */
+            diskBytes: number;
+
+            /** StatusResponse diskFreeBytes. */
+            diskFreeBytes: number;
 
             /**
              * Creates a new StatusResponse instance using the specified properties.

@@ -13709,6 +13709,8 @@ export const mokv = $root.mokv = (() => {
              * @property {mokv.v1.ILookups|null} [lookups] StatusResponse lookups
              * @property {mokv.v1.IVersionHold|null} [versionHold] StatusResponse versionHold
              * @property {mokv.v1.ISpaceUsage|null} [space] StatusResponse space
+             * @property {number|null} [diskBytes] StatusResponse diskBytes
+             * @property {number|null} [diskFreeBytes] StatusResponse diskFreeBytes
              */
 
             /**
@@ -14202,6 +14204,22 @@ export const mokv = $root.mokv = (() => {
              */
             StatusResponse.prototype.space = null;
 
+            /**
+             * StatusResponse diskBytes.
+             * @member {number} diskBytes
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.diskBytes = 0;
+
+            /**
+             * StatusResponse diskFreeBytes.
+             * @member {number} diskFreeBytes
+             * @memberof mokv.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.diskFreeBytes = 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -14416,6 +14434,10 @@ export const mokv = $root.mokv = (() => {
                     $root.mokv.v1.VersionHold.encode(message.versionHold, writer.uint32(/* id 64, wireType 2 =*/514).fork(), _depth + 1).ldelim();
                 if (message.space != null && $Object.hasOwnProperty.call(message, "space"))
                     $root.mokv.v1.SpaceUsage.encode(message.space, writer.uint32(/* id 65, wireType 2 =*/522).fork(), _depth + 1).ldelim();
+                if (message.diskBytes != null && $Object.hasOwnProperty.call(message, "diskBytes"))
+                    writer.uint32(/* id 66, wireType 0 =*/528).uint64(message.diskBytes);
+                if (message.diskFreeBytes != null && $Object.hasOwnProperty.call(message, "diskFreeBytes"))
+                    writer.uint32(/* id 67, wireType 0 =*/536).uint64(message.diskFreeBytes);
                 return writer;
             };
 
@@ -14818,6 +14840,18 @@ export const mokv = $root.mokv = (() => {
                             if (wireType !== 2)
                                 break;
                             message.space = $root.mokv.v1.SpaceUsage.decode(reader, reader.size(), $undefined, _depth + 1, message.space);
+                            continue;
+                        }
+                    case 66: {
+                            if (wireType !== 0)
+                                break;
+                            message.diskBytes = reader.uint64();
+                            continue;
+                        }
+                    case 67: {
+                            if (wireType !== 0)
+                                break;
+                            message.diskFreeBytes = reader.uint64();
                             continue;
                         }
                     }

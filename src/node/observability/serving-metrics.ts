@@ -1,21 +1,15 @@
-import type { StatsFs } from 'node:fs';
-import { statfs } from 'node:fs/promises';
-import { within } from '../../shared/async/within.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { StoreQuota } from '../runtime/memory/store-quota.ts';
+import type { DiskReserve } from '../storage/disk-reserve.ts';
 import type { Alarms } from './alarms.ts';
 import type { NodeLogger } from './logger.ts';
 import type { MetricFamily, Sample } from './metric-families.ts';
 import type { OperationTotals } from './operation-statistics.ts';
 
-const limits = {
-  /** How long a scrape waits for `statfs`. */
-  diskMs: 1000,
-} as const;
-
 export interface ServingNode {
   readonly logger: Pick<NodeLogger, 'droppedLines'>;
-  readonly config: Pick<NodeConfig, 'dataDir' | 'memory'>;
+  readonly config: Pick<NodeConfig, 'memory'>;
+  readonly reserve: Pick<DiskReserve, 'space'>;
   readonly node: { readonly quota: Pick<StoreQuota, 'bytesMax'> };
   readonly statistics: { totals(): readonly OperationTotals[] };
   readonly authorization: { readonly activeRules: { readonly refusal: unknown } };
@@ -94,20 +88,7 @@ function connectionMetrics({ listener }: ServingNode): MetricFamily[] {
   ];
 }
 
-function spaceMetrics({ config, node }: ServingNode): MetricFamily[] {
-  // A hung disk must not block the scrape, so `statfs` has a timeout and only one call is in flight at a time.
-  let pendingStat: Promise<StatsFs | undefined> | undefined;
-  const statDisk = () =>
-    statfs(config.dataDir)
-      .catch(() => undefined)
-      .finally(() => {
-        pendingStat = undefined;
-      });
-  const disk = async (blocks: 'blocks' | 'bavail') => {
-    pendingStat ??= within(limits.diskMs, statDisk());
-    const counts = await pendingStat;
-    return counts && counts[blocks] * counts.bsize;
-  };
+function spaceMetrics({ config, node, reserve }: ServingNode): MetricFamily[] {
   return [
     {
       name: 'mokv_store_max_bytes',
@@ -127,12 +108,12 @@ function spaceMetrics({ config, node }: ServingNode): MetricFamily[] {
     {
       name: 'mokv_disk_size_bytes',
       help: 'Size of the data-dir file system.',
-      read: () => disk('blocks'),
+      read: () => reserve.space()?.bytes,
     },
     {
       name: 'mokv_disk_available_bytes',
       help: 'Free space on the data-dir file system.',
-      read: () => disk('bavail'),
+      read: () => reserve.space()?.freeBytes,
     },
   ];
 }

@@ -8,6 +8,7 @@ const limits = {
   /** Fraction of the file system reserved for the Raft log, capped at `logBytesMax`. */
   logShare: 0.05,
   logBytesMax: 256 * mebibyte,
+  sampleMs: 2000,
 } as const;
 
 /** The statfs `type` of ZFS, whose file systems report different sizes but share one pool. */
@@ -17,6 +18,11 @@ export interface FileSystem extends Pick<StatsFs, 'type' | 'bsize' | 'blocks' | 
   readonly dev: number;
 }
 
+export interface DiskSpace {
+  readonly bytes: number;
+  readonly freeBytes: number;
+}
+
 /**
  * Disk space that backups, the audit log and log files must leave free on the data directory's file system, because a
  * node stops if it cannot write its Raft log or next snapshot.
@@ -24,11 +30,38 @@ export interface FileSystem extends Pick<StatsFs, 'type' | 'bsize' | 'blocks' | 
 export class DiskReserve {
   /** Estimates the size of the next snapshot. Set once the store is loaded. */
   snapshotBytes: () => number = () => 0;
+  #dataDir = '';
   #data: FileSystem | undefined;
+  #latest: FileSystem | undefined;
+  #nextSampleMs = Number.POSITIVE_INFINITY;
+  #isSampling = false;
 
   /** Enables the reserve. Until this is called, all writes are allowed. */
   async enableFor(dataDir: string): Promise<void> {
-    this.#data = await statFileSystem(dataDir);
+    this.#dataDir = dataDir;
+    await this.#sample();
+    this.#data = this.#latest;
+  }
+
+  /**
+   * Returns the last sample of the data directory's file system, or undefined if it is unresponsive or reports no size.
+   * Samples are taken in the background and one at a time, so a hung disk blocks no caller and only one thread.
+   */
+  space(): DiskSpace | undefined {
+    if (performance.now() >= this.#nextSampleMs) {
+      if (this.#isSampling) return undefined;
+      void this.#sample();
+    }
+    const disk = this.#latest;
+    if (!disk?.blocks) return undefined;
+    return { bytes: sizeOf(disk), freeBytes: disk.bavail * disk.bsize };
+  }
+
+  async #sample(): Promise<void> {
+    this.#nextSampleMs = performance.now() + limits.sampleMs;
+    this.#isSampling = true;
+    this.#latest = await statFileSystem(this.#dataDir);
+    this.#isSampling = false;
   }
 
   /** Rejects with RESOURCE_EXHAUSTED if writing `bytes` to `path` would use reserved space. */

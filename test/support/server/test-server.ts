@@ -184,6 +184,7 @@ export class TestServer {
         tls: () => ({ certificateExpiryMs: 42 }),
         revocations: () => undefined,
         usage: () => readUsage({ node, memory: this.memory, store }),
+        reserve: { space: () => ({ bytes: 8e9, freeBytes: 5e9 }) },
         ownElectionTimeoutMs: 1000,
         shared: unsharedState,
         authorization: this.#access,

@@ -25,6 +25,7 @@ import type { Readiness } from '../../observability/readiness.ts';
 import type { ResourceUsage } from '../../observability/resource-usage.ts';
 import type { NodeFreshness, PeerStatus } from '../../raft/status.ts';
 import { memberState } from '../../raft/voter-health.ts';
+import type { DiskReserve } from '../../storage/disk-reserve.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { Caller } from '../access/caller.ts';
 import { type Actor, internal } from '../actor.ts';
@@ -48,6 +49,7 @@ export interface ClusterServiceOptions {
   readonly statistics: Statistics;
   readonly journal: Journal;
   readonly alarms: Alarms;
+  readonly reserve: Pick<DiskReserve, 'space'>;
   readonly gossip: { keyFingerprints(): string[] };
   readonly ownElectionTimeoutMs: number;
   readonly authorization: Pick<Authorization, 'activeRules' | 'policy'>;
@@ -216,6 +218,7 @@ function statusResponse(
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
   const state = readiness.state();
   const audited = options.auditedPrefixes(user);
+  const disk = options.reserve.space();
   return {
     nodeId: node.id,
     version,
@@ -282,6 +285,8 @@ function statusResponse(
     backupCoverage: toCoverageMessage(options.coverage.current),
     auditedPrefixes: audited ? { reads: [...audited.reads], writes: [...audited.writes] } : null,
     space: node.hasStore ? spaceUsageFor(options, user) : null,
+    diskBytes: disk?.bytes ?? 0,
+    diskFreeBytes: disk?.freeBytes ?? 0,
     alarms: options.alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),
   };
 }

@@ -133,6 +133,8 @@ describe('mokv.v1.Cluster', () => {
       ownElectionTimeoutMs: 1000,
       lagMs: 0,
       alarms: [],
+      diskBytes: 8e9,
+      diskFreeBytes: 5e9,
       space: { fullestQuotas: [], moreQuotas: 0, largestFolders: [] },
       version,
       commit: '',
