@@ -132,6 +132,6 @@ export interface WireEvent {
   readonly fields?: Readonly<Record<string, string>>;
 }
 
-export function methodName({ method }: AdminAction): string {
+export function methodName({ method }: Pick<AdminAction, 'method'>): string {
   return method.slice(method.lastIndexOf('/') + 1);
 }

@@ -25,3 +25,26 @@ it('describes a gossip key operation that a client made up', () => {
     'ann failed to change the gossip keys: INVALID_ARGUMENT (from here)',
   );
 });
+
+it.each([
+  ['/mokv.v1.Cluster/Status', 'permission to observe the cluster'],
+  ['/api.KV/Get', 'permission to read keys'],
+  ['/etcdserverpb.KV/Put', 'permission to write keys'],
+  ['/etcdserverpb.Watch/Watch', 'permission to watch keys'],
+  ['/mokv.v1.KV/SetGuard', 'a request (set guard)'],
+])('describes a denied %s without its RPC name', (method, shown) => {
+  const wire = encodeEvent({ code: 'call-denied', user: 'ann', method, peer: 'h:1' });
+  expect(wire.text).toBe(`user "ann" was denied ${method}`);
+  expect(formatEvent(wire)).toBe(`user "ann" was denied ${shown}`);
+});
+
+it.each([
+  [{ quota_bytes: '1024' }, 'changed the guard pay/ (quota bytes: 1024, from h:1)'],
+  [{ quota_bytes: '0' }, 'changed the guard pay/ (quota bytes: 0, from h:1)'],
+  [{ secret: 'true' }, 'changed the guard pay/ (secret, from h:1)'],
+  [{ secret: 'false' }, 'changed the guard pay/ (secret: false, from h:1)'],
+])('describes the change %j to a guard', (rules, shown) => {
+  const action = { method: '/mokv.v1.KV/SetGuard', outcome: 'OK', actor: 'ann', origin: 'h:1' };
+  const wire = encodeEvent({ code: 'admin', ...action, object: { guard: 'pay/', ...rules } });
+  expect(formatEvent(wire)).toBe(`ann ${shown}`);
+});

@@ -63,6 +63,8 @@ function reword(event: CatalogEvent): string | undefined {
       return `ignoring ${event.peer} at ${event.address}: it belongs to ${event.other}, not cluster ${event.cluster}`;
     case 'self-removed':
       return `${event.peer} reports that this node was removed from the cluster: stop the node, or re-add it with 'mokv member add'`;
+    case 'call-denied':
+      return `user "${event.user}" was denied ${formatDenied(event.method)}`;
     case 'audit-failed':
       return `cannot write audit records: ${event.message}`;
     case 'audit-resumed':
@@ -72,6 +74,21 @@ function reword(event: CatalogEvent): string | undefined {
     default:
       return undefined;
   }
+}
+
+const deniedActions: readonly (readonly [method: RegExp, action: string])[] = [
+  [/KV\/(Get|List|Range\w*|Versions)$/, 'read keys'],
+  [/KV\/(Set|Put|Delete\w*|Touch|Increment|Import)$/, 'write keys'],
+  [/(KV|Watch)\/Watch$/, 'watch keys'],
+  [/KV\/(Txn|Batch|Pipeline)$/, 'read or write keys'],
+  [/\/(Status|Members|Events|Stats|Clients|RaftLog|NodeInfo)$/, 'observe the cluster'],
+];
+
+/** For example "permission to read keys", or "a request (remove member)". */
+function formatDenied(method: string): string {
+  const [, action] = deniedActions.find(([pattern]) => pattern.test(method)) ?? [];
+  const words = methodName({ method }).replace(/(?<=[a-z])(?=[A-Z])/g, ' ');
+  return action ? `permission to ${action}` : `a request (${words.toLowerCase()})`;
 }
 
 /** For example "root created user bob (password: set, from 10.0.0.7:50112)". */
@@ -86,6 +103,7 @@ function formatAction(action: AdminAction, detail: 'withSerials' | undefined): s
     operation,
     level,
     name,
+    guard,
     ...others
   } = object;
   const subject = formatSubject(user, role);
@@ -130,6 +148,7 @@ function formatAction(action: AdminAction, detail: 'withSerials' | undefined): s
     Restore: 'restore the data directory from a backup',
     Recover: 'recover the data directory as a new cluster',
     SetRetention: 'change a retention rule',
+    SetGuard: `${object.dry_run ? 'validate' : 'change'} the guard ${guard}`,
     Purge: 'purge retained versions',
     Join: 'connect the node to a gossip pool',
     Leave: 'remove the node from the gossip pool',
@@ -145,10 +164,8 @@ function formatAction(action: AdminAction, detail: 'withSerials' | undefined): s
   if (phrase === undefined) return undefined;
   const result =
     outcome === 'OK' ? phrase.replace(/e? /, 'ed ') : `failed to ${phrase}: ${outcome}`;
-  return withDetails(`${actor} ${result}`, [
-    ...formatFields(others, detail),
-    origin && `from ${origin}`,
-  ]);
+  const details = [...formatFields(others, detail), origin && `from ${origin}`];
+  return withDetails(`${actor} ${result}`, details);
 }
 
 function formatFields(
@@ -156,10 +173,13 @@ function formatFields(
   detail: 'withSerials' | undefined,
 ): readonly string[] {
   return Object.entries(fields)
-    .filter(([, value]) => value !== 'false' && value !== '')
+    .filter(([field, value]) => value !== '' && (value !== 'false' || guardRules.includes(field)))
     .filter(([field]) => detail || (field !== 'serial' && field !== 'serials'))
     .map(([field, value]) => field.replaceAll('_', ' ') + (value === 'true' ? '' : `: ${value}`));
 }
+
+/** For these fields, false means that the rule was removed, rather than that an option was not used. */
+const guardRules = ['schema', 'secret'];
 
 function formatSubject(user: string | undefined, role: string | undefined): string {
   if (role) return `role ${role}`;

@@ -189,8 +189,8 @@ it('counts repeats, clears alarms, and passes unknown events through', () => {
       '9000|n2|alarm|ended: its disk is slow||code=alarm-cleared&message=its+disk+is+slow&kind=disk-slow&state=ended',
     ]),
   ).toEqual([
-    'user "b" was denied Get',
-    '2 denials, last: user "a" was denied Set',
+    'user "b" was denied a request (get)',
+    '2 denials, last: user "a" was denied a request (set)',
     '2 slow writes, last at 14:00:00: n1: a write took 700 ms',
     'it is dark (the moon)',
     'cleared after 8 s: n2: its disk is slow',
