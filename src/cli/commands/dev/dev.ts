@@ -121,24 +121,22 @@ async function dev(run: LocalRun<typeof flags>): Promise<void> {
   let sample: Sample | undefined;
   try {
     const { directory } = workspace;
-    const { port: basePort, tokens } = run.options;
-    const nodes = await prepareDevCluster({
-      directory,
-      count: run.options.nodes,
-      basePort,
-      tokens,
-    });
-    for (const { name } of nodes) children.spawn(name);
-    await withStatusLine(run, `starting ${count(nodes.length, 'node')}`, () =>
-      raceNodeExit(processes, waitUntilReady(run, directory, nodes)),
-    );
-    ready = nodes;
-    if (run.options.sample) {
-      sample = new (await import('./sample.ts')).Sample(directory, endpointsOf(nodes));
+    const nodes = await withStatusLine(run, 'starting', async (update) => {
+      const { nodes: size, port: basePort, tokens, top } = run.options;
+      const prepared = await prepareDevCluster({ directory, count: size, basePort, tokens });
+      for (const { name } of prepared) children.spawn(name);
+      update(`starting ${count(prepared.length, 'node')}`);
+      // Load the dashboard now, or the screen would be blank while it loads.
+      if (top) await import('../../../tui/run-screen.tsx');
+      await raceNodeExit(processes, waitUntilReady(run, directory, prepared));
+      ready = prepared;
+      if (!run.options.sample) return prepared;
+      update('adding the sample');
+      sample = new (await import('./sample.ts')).Sample(directory, endpointsOf(prepared));
       await sample.start();
-      if (run.signal.aborted)
-        throw new MokvError('CANCELLED', 'interrupted while adding the sample');
-    }
+      if (!run.signal.aborted) return prepared;
+      throw new MokvError('CANCELLED', 'interrupted while adding the sample');
+    });
     const isDiscoverable = await registerCluster(run, directory, nodes);
     const cluster = { workspace, nodes, processes, isDiscoverable };
     if (run.options.top || run.options.repl) return await runForeground(run, cluster, children);
