@@ -1,8 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
+import type { NodeResponses } from '../../client/administration/cluster-probe.ts';
 import type { ClusterView } from '../../client/health/cluster-view.ts';
 import type { MemberRecord } from '../../client/health/members.ts';
 import type { MemberState } from '../../shared/cluster/member-state.ts';
-import type { MokvError } from '../../shared/errors.ts';
 import {
   formatAge,
   formatCount,
@@ -64,21 +64,6 @@ type Rtt =
   | { readonly type: 'measured'; readonly ms: number }
   | { readonly type: 'timeout' }
   | { readonly type: 'unknown' };
-
-export interface TimedResponse<Value> {
-  readonly value: Value;
-  /** Unix milliseconds. */
-  readonly atMs: number;
-}
-
-export interface NodeResponses {
-  readonly last: TimedResponse<Status> | undefined;
-  /** `rttMs` is undefined for the first response on a connection, because its latency includes connection setup. */
-  readonly attempt:
-    | { readonly type: 'answered'; readonly rttMs: number | undefined }
-    | { readonly type: 'failed'; readonly error?: MokvError | undefined }
-    | { readonly type: 'none' };
-}
 
 export function toNodeRow(
   member: MemberRecord,
@@ -159,7 +144,7 @@ function rttOf(responses: NodeResponses | undefined): NodeRow['rtt'] {
         : { type: 'measured', ms: responses.attempt.rttMs };
     case 'failed':
       return { type: 'timeout' };
-    case 'none':
+    case 'denied':
     case undefined:
       return { type: 'unknown' };
   }

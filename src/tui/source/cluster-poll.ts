@@ -1,9 +1,13 @@
 import type { mokv } from '../../api/gen/messages.js';
-import { rpcAddressOf } from '../../client/health/cluster-view.ts';
+import {
+  addressesOf,
+  ClusterProbe,
+  toClusterView,
+} from '../../client/administration/cluster-probe.ts';
+import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { scaleTimeout } from '../../shared/cluster/election-timeout.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { contactMsMax } from '../../shared/cluster/member-state.ts';
 import { readClocks, steadyTimeMs } from '../../shared/time/steady-time.ts';
-import type { NodeResponses, TimedResponse } from '../lists/nodes.ts';
 import type { Failure } from '../state/model.ts';
 import { buildClusterState, type PollResults } from './cluster-state.ts';
 import { retryMs, type SourceContext, toFailure, waitForAclChange } from './source-context.ts';
@@ -22,8 +26,6 @@ const limits = {
   nodesMax: 64,
 } as const;
 
-type Status = mokv.v1.StatusResponse;
-
 /** RPC addresses by node name. */
 export type Addresses = ReadonlyMap<string, string>;
 
@@ -34,28 +36,25 @@ export type Addresses = ReadonlyMap<string, string>;
 export class ClusterPoll {
   readonly #context: SourceContext;
   readonly #onNodes: (addresses: Addresses) => void;
-  readonly #nodes = new Map<string, NodeResponses>();
-  #first: TimedResponse<Status> | undefined;
-  #leader: TimedResponse<Status> | undefined;
-  #pool: TimedResponse<mokv.v1.MembersResponse> | undefined;
+  readonly #probe: ClusterProbe;
+  #isDenied = false;
   #failures = 0;
   #urgent = '';
 
   constructor(context: SourceContext, onNodes: (addresses: Addresses) => void) {
     this.#context = context;
     this.#onNodes = onNodes;
+    this.#probe = new ClusterProbe(context.client);
   }
 
   async pollConnected(signal: AbortSignal): Promise<number> {
-    const { client, intervalMs } = this.#context;
     try {
-      const perfDeadline = this.#deadline(limits.firstMs);
-      const value = await client.cluster.status({ perfDeadline, signal });
-      this.#first = { value, atMs: steadyTimeMs() };
+      await this.#probe.queryFirst(this.#within(limits.firstMs, signal));
+      this.#isDenied = false;
       this.#publishConnection(undefined, 0);
-      this.#leader = await this.#forwardedLeader(signal);
+      await this.#queryHiddenLeader(signal);
       this.#publish();
-      return intervalMs();
+      return this.#context.intervalMs();
     } catch (error) {
       if (signal.aborted) return 0;
       return this.#onFailure(error, signal);
@@ -63,27 +62,17 @@ export class ClusterPoll {
   }
 
   /** Fetches the leader's status through the connected node when this client cannot reach the leader directly. */
-  async #forwardedLeader(signal: AbortSignal): Promise<TimedResponse<Status> | undefined> {
-    const { role, leaderId = '' } = this.#first?.value ?? {};
-    if (role === 'leader' || this.#nodes.get(leaderId)?.attempt.type !== 'failed') return undefined;
-    try {
-      const perfDeadline = this.#deadline(limits.nodeMs);
-      const value = await this.#context.client.cluster.leaderStatus({ perfDeadline, signal });
-      return { value, atMs: steadyTimeMs() };
-    } catch (error) {
-      if (error instanceof MokvError) return undefined;
-      throw error;
-    }
+  async #queryHiddenLeader(signal: AbortSignal): Promise<void> {
+    const probe = this.#probe;
+    const { role, leaderId = '' } = probe.first?.value ?? {};
+    if (role !== 'leader' && probe.nodes.get(leaderId)?.attempt.type === 'failed')
+      await probe.queryLeader(this.#within(limits.nodeMs, signal));
+    else probe.leader = undefined;
   }
 
   async pollPool(signal: AbortSignal): Promise<number> {
-    const { client, intervalMs } = this.#context;
     try {
-      const perfDeadline = this.#deadline(limits.poolMs);
-      this.#pool = {
-        value: await client.gossip.members({ perfDeadline, signal }),
-        atMs: steadyTimeMs(),
-      };
+      await this.#probe.queryPool(this.#within(limits.poolMs, signal));
       this.#publish();
     } catch (error) {
       // On failure, the gossip columns stay empty or keep their last values.
@@ -91,54 +80,45 @@ export class ClusterPoll {
         return waitForAclChange(this.#context, signal);
       }
     }
-    return intervalMs();
+    return this.#context.intervalMs();
   }
 
   async pollNode(id: string, addr: string, signal: AbortSignal): Promise<number> {
-    const { client, intervalMs } = this.#context;
-    const before = this.#nodes.get(id);
-    const startedMs = performance.now();
-    const perfDeadline = this.#deadline(limits.nodeMs);
+    const probe = this.#probe;
     try {
-      const value = await client.cluster.statusAt(addr, { perfDeadline, signal });
-      if (signal.aborted) return 0;
-      const isConnected = before?.attempt.type === 'answered';
-      const rttMs = isConnected ? performance.now() - startedMs : undefined;
-      this.#nodes.set(
-        id,
-        value.nodeId === id
-          ? { last: { value, atMs: steadyTimeMs() }, attempt: { type: 'answered', rttMs } }
-          : { last: before?.last, attempt: { type: 'failed' } },
-      );
+      const attempt = await probe.queryNode(id, addr, this.#within(limits.nodeMs, signal));
+      if (attempt.type === 'denied') return waitForAclChange(this.#context, signal);
+      if (attempt.type === 'failed') {
+        if (probe.leader === undefined) await this.#queryHiddenLeader(signal);
+        this.#publish();
+        if (this.#failures === 0)
+          await probe.queryThroughLeader(id, this.#within(contactMsMax, signal));
+      }
       this.#publish();
-      return isConnected ? intervalMs() : limits.secondPollMs;
+      const isNew = attempt.type === 'answered' && attempt.rttMs === undefined;
+      return isNew ? limits.secondPollMs : this.#context.intervalMs();
     } catch (error) {
       if (signal.aborted) return 0;
-      const { type } = toFailure(error);
-      const attempt = {
-        type: type === 'denied' ? 'none' : 'failed',
-        error: error instanceof MokvError ? error : undefined,
-      } as const;
-      this.#nodes.set(id, { last: before?.last, attempt });
-      if (type === 'denied') return waitForAclChange(this.#context, signal);
-      this.#leader ??= await this.#forwardedLeader(signal);
-      this.#publish();
-      return intervalMs();
+      throw error;
     }
   }
 
-  forget(id: string): void {
-    this.#nodes.delete(id);
+  addEvent(event: mokv.v1.ClusterEvent): void {
+    if (this.#probe.addEvent(event)) this.#publish();
   }
 
-  /**
-   * Returns a request deadline, scaled by the cluster's election timeout, because a long election timeout implies high
-   * network latency.
-   */
-  #deadline(ms: number): number {
-    return (
-      performance.now() + (this.#first === undefined ? ms : scaleTimeout(ms, this.#first.value))
-    );
+  forget(id: string): void {
+    this.#probe.nodes.delete(id);
+    this.#probe.elections.delete(id);
+  }
+
+  /** Scales a timeout by the cluster's election timeout, because a long election timeout implies high network latency. */
+  #within(ms: number, signal: AbortSignal): CallLimits {
+    const { first } = this.#probe;
+    return {
+      perfDeadline: performance.now() + (first ? scaleTimeout(ms, first.value) : ms),
+      signal,
+    };
   }
 
   async #onFailure(error: unknown, signal: AbortSignal): Promise<number> {
@@ -146,6 +126,7 @@ export class ClusterPoll {
     const waitMs = retryMs(this.#failures);
     this.#publishConnection(failure, waitMs);
     if (failure.type !== 'denied') return waitMs;
+    this.#isDenied = true;
     this.#context.updates.add({ type: 'failure', part: 'cluster', failure }, 'soon');
     return waitForAclChange(this.#context, signal, (next, ms) => this.#publishConnection(next, ms));
   }
@@ -166,13 +147,12 @@ export class ClusterPoll {
 
   /** Publishes leader, membership and alarm changes promptly. Metrics wait for the next one-second flush. */
   #publish(): void {
-    if (this.#first === undefined) return;
+    const { first } = this.#probe;
+    if (first === undefined || this.#isDenied) return;
     const { events, load } = this.#context.getState();
     const results: PollResults = {
-      first: this.#first,
-      leader: this.#leader,
-      nodes: this.#nodes,
-      pool: this.#pool,
+      ...this.#probe,
+      first,
       isStale: this.#failures > 0,
       events: events.latest?.value,
       load: load.latest?.value,
@@ -197,20 +177,6 @@ export class ClusterPoll {
       urgent === this.#urgent ? 'later' : 'soon',
     );
     this.#urgent = urgent;
-    this.#onNodes(addressesOf(results));
+    this.#onNodes(new Map([...addressesOf(toClusterView(results))].slice(0, limits.nodesMax)));
   }
-}
-
-/** Returns addresses from the Raft configuration, falling back to those advertised through gossip. */
-function addressesOf({ first, nodes, pool }: PollResults): Addresses {
-  const statuses = [first.value, ...[...nodes.values()].flatMap(({ last }) => last?.value ?? [])];
-  const newest = statuses.reduce((best, one) =>
-    one.configurationIndex > best.configurationIndex ? one : best,
-  );
-  const announced = (pool?.value.members ?? [])
-    .filter(({ status }) => status === 'alive')
-    .map((member) => [member.name ?? '', rpcAddressOf(member) ?? ''] as const);
-  const configured = newest.servers.map(({ id, addr }) => [id ?? '', addr ?? ''] as const);
-  const all = [...announced, ...configured].filter(([, addr]) => addr !== '');
-  return new Map([...new Map(all)].slice(0, limits.nodesMax));
 }

@@ -2,8 +2,9 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { completeStatus } from '../../../test/support/client/complete-status.ts';
 import { mokv } from '../../api/gen/messages.js';
+import type { NodeResponses } from '../../client/administration/cluster-probe.ts';
 import { toEventRow } from '../lists/events.ts';
-import { type NodeResponses, paneColumns } from '../lists/nodes.ts';
+import { paneColumns } from '../lists/nodes.ts';
 import { buildClusterState, type PollResults } from './cluster-state.ts';
 
 const nowMs = Date.UTC(2026, 0, 1);

@@ -1,18 +1,18 @@
 import type { mokv } from '../../api/gen/messages.js';
+import {
+  type NodeResponses,
+  type Responses,
+  toClusterView,
+} from '../../client/administration/cluster-probe.ts';
 import { type Assessment, assess, causeOf } from '../../client/health/assess.ts';
-import { bestStatus, type ClusterView, memberStatuses } from '../../client/health/cluster-view.ts';
+import { type ClusterView, memberStatuses } from '../../client/health/cluster-view.ts';
 import type { MemberRecord } from '../../client/health/members.ts';
 import { isToleranceKnown, promotionNotes } from '../../client/health/quorum.ts';
 import { describeState } from '../../client/health/states.ts';
 import { isStaleNodeError } from '../../shared/cluster/leader-errors.ts';
 import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { EventRow } from '../lists/events.ts';
-import {
-  type Condition,
-  type NodeResponses,
-  type TimedResponse,
-  toNodeRow,
-} from '../lists/nodes.ts';
+import { type Condition, toNodeRow } from '../lists/nodes.ts';
 import { isPeer, toPeerRow } from '../lists/peers.ts';
 import type { ClusterState, Parts } from '../state/model.ts';
 
@@ -28,14 +28,7 @@ const limits = {
 
 type Status = mokv.v1.StatusResponse;
 
-/** The latest response from each poll. */
-export interface PollResults {
-  /** The status of the node that the client reached last. */
-  readonly first: TimedResponse<Status>;
-  /** The leader's status, fetched through the connected node if the leader is not directly reachable. */
-  readonly leader?: TimedResponse<Status> | undefined;
-  readonly nodes: ReadonlyMap<string, NodeResponses>;
-  readonly pool: TimedResponse<mokv.v1.MembersResponse> | undefined;
+export interface PollResults extends Responses {
   /** True if no node responded to the last poll, in which case `first` and `leader` are stale. */
   readonly isStale?: boolean;
   readonly events?: readonly EventRow[] | undefined;
@@ -44,7 +37,7 @@ export interface PollResults {
 
 /** Builds the cluster state from responses that arrived at different times. */
 export function buildClusterState(results: PollResults, nowMs: number, stepMs = 0): ClusterState {
-  const view = assess(buildView(results, nowMs + stepMs));
+  const view = assess(toClusterView(results, { nowMs, stepMs }));
   const { status, quorum } = view;
   const leader = status.role === 'leader' ? status : undefined;
   const { leaderContactMs } = results.first.value;
@@ -96,23 +89,6 @@ export function buildClusterState(results: PollResults, nowMs: number, stepMs = 
 /** Compares node names in natural order, so that n2 sorts before n10. */
 function byName(left: MemberRecord, right: MemberRecord): number {
   return left.id.localeCompare(right.id, 'en', { numeric: true });
-}
-
-function buildView({ first, leader, nodes, pool }: PollResults, nowMs: number): ClusterView {
-  const responding = [...nodes.values()].flatMap(({ last, attempt }) =>
-    last !== undefined && attempt.type === 'answered' ? [last.value] : [],
-  );
-  const status = bestStatus(first.value, leader ? [...responding, leader.value] : responding);
-  const failures = [...nodes].flatMap(([id, { attempt }]) =>
-    attempt.type === 'failed' && attempt.error ? [[id, attempt.error] as const] : [],
-  );
-  return {
-    status,
-    pool: pool?.value,
-    nodes: new Map([status, first.value, ...responding].map((one) => [one.nodeId, one])),
-    now: nowMs,
-    failures: new Map(failures),
-  };
 }
 
 function receivedAtMs({ first, leader, nodes }: PollResults, status: Status): number {

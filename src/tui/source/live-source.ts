@@ -156,7 +156,10 @@ export class LiveSource {
       const streams = new NodeStreams(this.#context, id, at);
       this.#repeat((own) => this.#poll.pollNode(id, addr, own), controller.signal);
       this.#repeat((own) => streams.followLoad(own), controller.signal);
-      this.#repeat((own) => streams.followEvents(own), controller.signal);
+      this.#repeat(
+        (own) => streams.followEvents((event) => this.#poll.addEvent(event), own),
+        controller.signal,
+      );
     }
   }
 

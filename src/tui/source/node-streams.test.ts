@@ -18,6 +18,7 @@ it("shows each event once after a node's clock was set back, also across a resta
     updates: { addEvent: ({ text }: EventRow) => shown.push(text) },
   } as unknown as SourceContext;
   const streams = new NodeStreams(context, 'n1', { host: 'n1', port: 1 });
-  while (connections.length > 0) await streams.followEvents(new AbortController().signal);
+  while (connections.length > 0)
+    await streams.followEvents(() => undefined, new AbortController().signal);
   expect(shown).toEqual(['a', 'b', 'c', 'd']);
 });

@@ -61,7 +61,10 @@ export class NodeStreams {
    * Streams the node's events, skipping those already received before a reconnect. Neither cursors nor timestamps tell
    * which those are, because cursors reset when the node restarts, and its clock can be set back.
    */
-  async followEvents(signal: AbortSignal): Promise<number> {
+  async followEvents(
+    onEvent: (event: mokv.v1.ClusterEvent) => void,
+    signal: AbortSignal,
+  ): Promise<number> {
     const { client, updates } = this.#context;
     const known = new Set(this.#received);
     try {
@@ -73,6 +76,7 @@ export class NodeStreams {
         if (known.has(id)) continue;
         if (this.#received.push(id) > limits.pastEvents) this.#received.shift();
         updates.addEvent(toEventRow(event));
+        if (!signal.aborted) onEvent(event);
       }
       return retryLimits.initialMs;
     } catch (error) {

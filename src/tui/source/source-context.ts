@@ -1,5 +1,6 @@
 import type { AccessClient } from '../../client/administration/access-client.ts';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
+import type { StatusClient } from '../../client/administration/cluster-probe.ts';
 import type { GossipClient } from '../../client/administration/gossip-client.ts';
 import type { GuardClient } from '../../client/keys/guard-client.ts';
 import type { KvClient } from '../../client/kv-client.ts';
@@ -30,7 +31,7 @@ export type SourceClient = Pick<
 > & {
   readonly cluster: Pick<
     ClusterClient,
-    'status' | 'statusAt' | 'leaderStatus' | 'events' | 'stats' | 'clients' | 'raftLog' | 'nodeInfo'
+    keyof StatusClient['cluster'] | 'stats' | 'clients' | 'raftLog' | 'nodeInfo'
   >;
   readonly guards: Pick<GuardClient, 'list' | 'listSecrets'>;
   readonly gossip: Pick<GossipClient, 'members'>;

@@ -78,6 +78,8 @@ export class FakeSourceClient implements SourceClient {
   openStreams = 0;
   /** The node that handles calls with no explicit target. */
   connected = 'n1';
+  /** Whether the leader can relay a member's status. */
+  relays = false;
   /** The age that stale reads report. */
   ageMs = 0;
   /** The revision that range reads report. */
@@ -125,6 +127,10 @@ export class FakeSourceClient implements SourceClient {
       const id = idAt(address);
       await this.#answer('statusAt', id, call);
       return completeStatus(this.statuses.get(id));
+    },
+    relayedStatus: async (id, call) => {
+      await this.#answer('relayedStatus', id, call);
+      return this.relays ? completeStatus(this.statuses.get(id)) : undefined;
     },
     events: (_request, { at, signal } = {}) =>
       this.#stream('events', idOf(at), this.eventFeeds.get(idOf(at)), signal),
