@@ -372,3 +372,28 @@ function mokv(line: string, options: CommandRun = {}): Promise<CommandResult> {
 function environment(): Partial<Environment> {
   return { home, endpoints: server.endpoint };
 }
+
+describe('help', () => {
+  it.each([
+    ['-c prod help exit-codes', 'help exit-codes'],
+    ['help -c prod exit-codes', 'help exit-codes'],
+    ['--color never help acl', 'help acl'],
+    ['help -e a:1 get', 'help get'],
+    ['-c prod --help', 'help'],
+    ['-c prod -h', 'help'],
+    ['help --color never', 'help'],
+    ['-c prod help --all', 'help --all'],
+  ])('ignores the shared flags in %s', async (line, plain) => {
+    const { stdout } = await runCommand(plain.split(' '));
+    expect(await runCommand(line.split(' '))).toEqual({ exit: 0, stdout, stderr: '' });
+  });
+
+  it.each(['exit-codes', 'help exitcodes', '--help exit-codes'])(
+    'suggests the topic for %s',
+    async (line) => {
+      expect((await runCommand(line.split(' '))).stderr).toContain(
+        "did you mean 'mokv help exit-codes'?",
+      );
+    },
+  );
+});

@@ -1,10 +1,12 @@
 import { MokvError } from '../shared/errors.ts';
 import { errnoCodeOf } from '../shared/files/file-error.ts';
 import { advice, sh } from '../shared/text/hint.ts';
+import { nearestName } from '../shared/text/nearest-name.ts';
+import { commandIndex } from './framework/arguments/command-name.ts';
 import { nearestCommand } from './framework/arguments/subcommands.ts';
 import type { CommandContext, ParsedCommand } from './framework/command-context.ts';
 import { exitCodeOf, exitCodeOfSignal, ReportedExit } from './framework/exit-codes.ts';
-import { findTopic, type TopicName } from './framework/help/topics.ts';
+import { findTopic, type TopicName, topicNames } from './framework/help/topics.ts';
 import { writeRaw } from './framework/output/output.ts';
 import { parseCommand } from './framework/parse-command.ts';
 import { reportError, reportFor } from './framework/report-error.ts';
@@ -18,8 +20,8 @@ export async function run(context: CommandContext, given?: ParsedCommand): Promi
   let parsed = given;
   try {
     parsed ??= await parseCommand(context);
-    const [first, second] = parsed.words;
-    const topic = first === 'help' ? findTopic(second) : undefined;
+    const { words, name } = parsed;
+    const topic = words[commandIndex(words)] === 'help' ? findTopic(name) : undefined;
     if (topic !== undefined) await printTopic(context, topic);
     else if (parsed.entry === undefined) return await runWithoutCommand(context, parsed);
     else if (parsed.usageError && context.scriptLine) throw scriptUsageError(parsed);
@@ -67,13 +69,12 @@ async function printTopic({ stdout }: CommandContext, topic: TopicName): Promise
 async function runWithoutCommand(context: CommandContext, parsed: ParsedCommand): Promise<number> {
   const { stdout, stderr } = context;
   const { name, words } = parsed;
-  const [first] = words;
+  const isHelp =
+    name === 'help' || (name === undefined && words.some((one) => /^(-h|--help)$/.test(one)));
   const { allCommandsHelp, globalHelp } = await import('./framework/help/global-help.ts');
-  if (name === '--all') await writeRaw(stdout, allCommandsHelp(context));
-  else if (name === 'help' || (name === undefined && (first === '--help' || first === '-h'))) {
-    await writeRaw(stdout, await globalHelp(context, parsed));
-  } else if (first !== undefined)
-    throw await withOtherToolHint(context, unknownCommand(context, name));
+  if (isHelp && words.includes('--all')) await writeRaw(stdout, allCommandsHelp(context));
+  else if (isHelp) await writeRaw(stdout, await globalHelp(context, parsed));
+  else if (words.length > 0) throw await withOtherToolHint(context, unknownCommand(context, name));
   else {
     await writeRaw(stdout.isTTY ? stdout : stderr, await globalHelp(context, parsed));
     if (!stdout.isTTY) return exitCodeOf('USAGE', 'client');
@@ -85,9 +86,10 @@ const helpHint = advice`run '${sh`mokv --help`}' to list the commands`;
 
 function unknownCommand(context: CommandContext, name: string | undefined): MokvError {
   if (name === undefined) return new MokvError('USAGE', 'no command specified', { hint: helpHint });
-  const nearest = nearestCommand(context, name.toLowerCase());
+  const topic = nearestName(name, topicNames());
+  const nearest = nearestCommand(context, name.toLowerCase()) ?? (topic && ['help', topic]);
   return new MokvError('USAGE', `unknown command${context.scriptLine ? '' : ` "${name}"`}`, {
-    hint: nearest === undefined ? helpHint : advice`did you mean '${sh`mokv ${nearest}`}'?`,
+    hint: nearest ? advice`did you mean '${sh`mokv ${nearest}`}'?` : helpHint,
     metadata: { reason: 'misplaced-word' },
   });
 }

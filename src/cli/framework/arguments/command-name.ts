@@ -51,9 +51,8 @@ export function splitCommandLine(argv: readonly string[]): CommandLine {
   const [name, ...rest] = argv.slice(flags.flat().length);
   if (startsNode(names, name)) return { name: 'serve', rest: argv };
   if (name === undefined && names.includes('--version')) return { name: 'version', rest: [] };
-  if (name === 'help' && rest[0] !== undefined) {
-    return { name: rest[0], rest: rest.slice(1), leading: ['--help'] };
-  }
+  const [subject, ...more] = name === 'help' ? rest.slice(commandIndex(rest)) : [];
+  if (subject !== undefined) return { name: subject, rest: more, leading: ['--help'] };
   // Expand -c before moving it after the command, which may define its own -c.
   const leading = flags.flatMap(([flag, ...value]) => [
     flag === '-c' ? '--context' : flag,
