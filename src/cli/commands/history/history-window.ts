@@ -26,7 +26,7 @@ const limits = {
 /** Selects the changes that `history` prints. */
 interface HistoryQuery {
   readonly range: KeyRange;
-  readonly isSelected: (key: string) => boolean;
+  readonly isSelected: (change: KeyChange) => boolean;
   readonly since: RevisionOrTime | undefined;
   readonly limit: number | undefined;
 }
@@ -50,8 +50,8 @@ export async function findWindow(
   call: CallOptions,
 ): Promise<HistoryWindow> {
   const { from, timeMs } = await resolveStart(client, range, since, call);
-  const includes = ({ key, author }: KeyChange): boolean =>
-    isSelected(key) && (author?.timeMs ?? timeMs) >= timeMs;
+  const includes = (change: KeyChange): boolean =>
+    isSelected(change) && (change.author?.timeMs ?? timeMs) >= timeMs;
   const whole = { from, until: Number.POSITIVE_INFINITY, includes, skip: 0 };
   if (limit === undefined) return whole;
   const { revision: until } = await peek(client, range, call);

@@ -148,3 +148,23 @@ it('formats a diff on a terminal, but not in piped output', async () => {
     '~ a\t"{\\"pool\\":20}" -> "{\\"pool\\":80}"\n',
   );
 });
+
+it("shows one user's changes, to all keys by default", async () => {
+  await node.kv.set('a', '1');
+  await node.kv.set('b', '2', { ttlMs: 1 });
+  await node.run('watch b --from-rev 1 --count 2');
+  await node.kv.set('a', '3');
+  const revisions = async (line: string) => (await records(line)).map(({ rev }) => rev);
+  expect(await revisions('history --prefix=')).toEqual([1, 2, 3, 4]);
+  expect(await revisions('history --by root')).toEqual([1, 2, 4]);
+  expect(await revisions('history --by root --limit 2')).toEqual([2, 4]);
+  expect(await revisions('history b --by root')).toEqual([2]);
+  expect(await revisions('history --by root --match a*')).toEqual([1, 4]);
+  expect(await node.run('history --by Root')).toEqual({
+    exit: 0,
+    stdout: '',
+    stderr: expect.stringMatching(/no changes by "Root" found .*\n.*did you mean "root"/),
+  });
+  expect((await node.run('history a --by somebody')).stderr).toContain('the authors are "root"');
+  expect(await node.run(['history', '--by', ''])).toMatchObject({ exit: 2 });
+});

@@ -1,10 +1,13 @@
+import type { KeyChange } from '../../../client/keys/key-changes.ts';
 import { singleKeyRange } from '../../../client/keys/key-range.ts';
 import type { RetentionRule } from '../../../client/keys/retention-client.ts';
 import type { CallOptions, HistoryMessage } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
+import { MokvError } from '../../../shared/errors.ts';
 import { formatKeySamples } from '../../../shared/keys/key-samples.ts';
 import { limits } from '../../../shared/keys/size-limits.ts';
 import { advice, type Hint, sh } from '../../../shared/text/hint.ts';
+import { nearestName } from '../../../shared/text/nearest-name.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { folderHint } from '../../advice/folder-hint.ts';
 import { warnIfRestricted } from '../../advice/restricted-reads.ts';
@@ -15,7 +18,9 @@ import {
   createKeyFilter,
   describeSelection,
   parseKeySelection,
+  parsePrefixSelection,
   patternHint,
+  type Selection,
   selectionFlags,
   watchedRange,
 } from '../../framework/arguments/key-selection.ts';
@@ -34,6 +39,7 @@ const flags = [
     "start at a revision or time, e.g. 10m, 14:30 or '2026-01-31 14:30'",
     parsePeriodStart,
   ),
+  flag('--by <user>', "show only this user's changes, to all keys unless you select some"),
   flag('--limit <n>', 'print only the latest n changes', parseWholeNumber),
   flag('--diff', 'show each change as a diff').conflicts(['raw', 'base64', 'hex', 'null']),
   ...recordFlags,
@@ -46,6 +52,7 @@ export const command = defineCommand({
     'mokv history cfg/a --diff',
     'mokv history cfg/a --limit 5',
     'mokv history --prefix cfg/ --since 1h -j',
+    'mokv history --by alice --since 1d --diff',
     'mokv get cfg/a --rev 48213',
   ],
   exitCodes: [0, 2, 5, 6],
@@ -67,11 +74,17 @@ changes to the store, plus any versions retained by 'mokv retention' rules.`,
 });
 
 async function history(run: Run<typeof flags>, key: string | undefined): Promise<void> {
-  const selection = parseKeySelection(key === undefined ? [] : [key], run.options);
+  const { since, limit, by } = run.options;
+  const selection = parseSelection(run, key);
   const range = selection ? watchedRange(selection) : singleKeyRange(key ?? '');
-  const isSelected = selection ? createKeyFilter(selection) : () => true;
+  const isSelectedKey = selection ? createKeyFilter(selection) : () => true;
+  const users = new Set<string>();
+  const isSelected = ({ key, author }: KeyChange): boolean => {
+    if (!isSelectedKey(key)) return false;
+    if (author?.user) users.add(author.user);
+    return by === undefined || author?.user === by;
+  };
   const printer = new ChangePrinter(run);
-  const { since, limit } = run.options;
   const truncations: TruncationWarning[] = [];
   const folderSuggestion = await withClient(run, async (client, call) => {
     const window = await findWindow(client, { range, isSelected, since, limit }, call);
@@ -84,7 +97,7 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
     for await (const message of readWindow(client, range, window, options)) {
       if (message.type !== 'start') await printer.addChange(message);
       else {
-        const start = { ...message, cutKeys: message.cutKeys.filter(isSelected) };
+        const start = { ...message, cutKeys: message.cutKeys.filter(isSelectedKey) };
         truncations.push(
           ...(await findTruncations(run, start, range.prefix ?? key ?? '', { client, call })),
         );
@@ -95,20 +108,48 @@ async function history(run: Run<typeof flags>, key: string | undefined): Promise
     return folderHint(run, client, call, { keys, suggest });
   }).finally(() => printer.flush());
   if (printer.count === 0) {
-    const subject = selection ? `keys ${describeSelection(selection)}` : quoted(key ?? '');
     const lastAuthorHint =
       truncations.length > 0
         ? "run 'mokv get KEY --meta' to see who last changed a key"
         : undefined;
     const hint =
+      userHint(by, users) ??
       folderSuggestion ??
       patternHint(run, 'history', selection?.range.prefix ?? key ?? '') ??
       lastAuthorHint;
-    const period = since === undefined ? '' : ' in that period';
-    await printNote(run, `no changes found for ${subject}${period}`, hint);
+    await printNote(run, describeNoChanges(run, selection, key), hint);
   }
   for (const { note, hint } of truncations) await printWarning(run, note, hint);
   printer.skipped.end();
+}
+
+function parseSelection(
+  { options }: Run<typeof flags>,
+  key: string | undefined,
+): Selection | undefined {
+  if (options.by === '') throw new MokvError('USAGE', 'the user for --by is empty');
+  if (key !== undefined) return parseKeySelection([key], options);
+  return options.by ? parsePrefixSelection(undefined, options) : parseKeySelection([], options);
+}
+
+function describeNoChanges(
+  run: Run<typeof flags>,
+  selection: Selection | undefined,
+  key = '',
+): string {
+  const { by, since } = run.options;
+  const subject = selection ? `keys ${describeSelection(selection)}` : quoted(key);
+  const period = since === undefined ? '' : ' in that period';
+  return `no changes${by ? ` by ${quoted(by)}` : ''} found for ${subject}${period}`;
+}
+
+/** `authors` are the users who have changed the selected keys. */
+function userHint(by: string | undefined, authors: ReadonlySet<string>): string | undefined {
+  if (by === undefined || authors.size === 0 || authors.has(by)) return undefined;
+  const nearest = nearestName(by, [...authors]);
+  return nearest
+    ? `did you mean ${quoted(nearest)}?`
+    : `the authors are ${formatKeySamples([...authors])}`;
 }
 
 interface TruncationWarning {
