@@ -65,6 +65,13 @@ export const commandTable: readonly CommandEntry[] = [
     load: () => import('./commands/list.ts'),
   },
   {
+    name: 'grep',
+    summary: 'Search values for a text',
+    group: 'Keys',
+    readOnly: true,
+    load: () => import('./commands/grep.ts'),
+  },
+  {
     name: 'exists',
     summary: 'Check whether keys exist, using the exit code',
     group: 'Keys',

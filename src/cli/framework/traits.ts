@@ -27,8 +27,11 @@ export interface Traits {
   readonly excessHint?: (words: Words) => Hint | undefined;
 }
 
-/** A listing or a plan has masked values only on a terminal. A diff always has, because it ends up in CI logs. */
-export type Display = 'listing' | 'diff';
+/**
+ * A listing or a plan has masked values only on a terminal. A diff has them in any text, because it ends up in CI logs.
+ * A search has them in JSON too, because its lines are never stored again.
+ */
+export type Display = 'listing' | 'diff' | 'search';
 
 export type KeyOperation = Extract<AnyOperation, { readonly key: string }>;
 

@@ -11,6 +11,19 @@ const backupCaveat = 'a backup is a snapshot file';
 /** Unix commands, and other common verbs, that users are likely to try. */
 export const unixCommands: ForeignCommands = {
   cat: renamed('get', '<key...>'),
+  grep: {
+    flags: ['-r', '-R', '-F', '-ri', '-rl', '-ril'],
+    translate: (operands, flags) => {
+      const kept = ['i', 'l'].filter((one) => flags.keys().some((flag) => flag.includes(one)));
+      return flags.size === 0
+        ? undefined
+        : command(
+            'grep',
+            operands,
+            kept.map((one) => `-${one}`),
+          );
+    },
+  },
   undo: renamed('revert', '[key]'),
   whoami: renamed('acl whoami'),
   rm: {

@@ -26,11 +26,15 @@ export function addConnectionFlags(
   command: Command,
   { connection, timeout }: Pick<Declaration, 'connection' | 'timeout'>,
 ): Command {
-  // Omit the short flag if the command already uses it, as `mokv repl -c` does.
-  const short = command.options.some((own) => own.short === '-c') ? '' : '-c, ';
+  // Omit a short flag if the command already uses it, as `mokv repl -c` does.
+  const short = (name: string): string =>
+    command.options.some((own) => own.short === name) ? '' : `${name}, `;
   return command
     .optionsGroup('Connection:')
-    .option(`${short}--context <context>`, "saved cluster and credentials; see 'mokv context'")
+    .option(
+      `${short('-c')}--context <context>`,
+      "saved cluster and credentials; see 'mokv context'",
+    )
     .option(
       '-e, --endpoints <list>',
       `servers to try in order; alias: --addr (default: ${defaultEndpoints})`,
@@ -47,7 +51,7 @@ export function addConnectionFlags(
         ? durationOption('--timeout', 'idle timeout', timeout ?? '30s')
         : durationOption('--timeout', 'timeout for the whole command', timeout ?? '5s'),
     )
-    .option('-v, --verbose', 'log each request and its result to stderr');
+    .option(`${short('-v')}--verbose`, 'log each request and its result to stderr');
 }
 
 type NoteOptions = Partial<OptionsOf<typeof noteFlag>>;

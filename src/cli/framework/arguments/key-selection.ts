@@ -27,10 +27,12 @@ export interface Selection {
 /** The positional argument for commands that use `parsePrefixSelection`. */
 export const prefixArgument = argument('[prefix]', 'only include keys with this prefix');
 
-export const matchFlags = [
-  flag('--match <pattern>', 'glob pattern for the entire key: * ? [a-c], or \\* for a literal *'),
-  flag('-i, --ignore-case', 'make --match case-insensitive'),
-];
+export const matchFlag = flag(
+  '--match <pattern>',
+  'glob pattern for the entire key: * ? [a-c], or \\* for a literal *',
+);
+
+export const matchFlags = [matchFlag, flag('-i, --ignore-case', 'make --match case-insensitive')];
 
 export function selectionFlags(prefixDescription: string) {
   return [flag('--prefix [prefix]', prefixDescription), ...matchFlags];
@@ -124,7 +126,7 @@ export function describeSelection({ range, matching: { match } }: Selection): st
 export function patternHint(place: FolderContext, command: string, text: string): Hint | undefined {
   const path = relativeKeyPath(place, text);
   if (!hasPatternCharacters(path)) return undefined;
-  return advice`to match a pattern: ${sh`mokv ${command} --match=${path}`}`;
+  return advice`to match a pattern: ${sh`mokv ${command.split(' ')} --match=${path}`}`;
 }
 
 /** Creates the NOT_FOUND error for explicitly named keys. `folderSuggestion` is the result of `folderHint`. */

@@ -6,7 +6,8 @@ import { isJson, printNote } from './output.ts';
 type MaskedRun = LocalRun<{ reveal?: unknown; base64?: unknown; hex?: unknown }>;
 
 function isMasked({ options, stdout }: MaskedRun, display: Display): boolean {
-  if (options.reveal || isJson(options.output)) return false;
+  if (options.reveal || display === 'search') return !options.reveal;
+  if (isJson(options.output)) return false;
   const isExact = options.output === 'raw' || options.base64 || options.hex;
   return display === 'diff' || (stdout.isTTY === true && !isExact);
 }

@@ -22,11 +22,13 @@ const limits = {
 
 export const recordFormats = ['plain', 'json', 'ndjson', 'raw'] as const;
 
+export const nullFlag = flag('-0, --null', 'terminate records with NUL instead of a newline');
+
 export const recordFlags = [
   flag('--raw', 'print raw bytes, even on a terminal').conflicts(['json', 'output']),
   flag('--base64', 'print values as Base64').conflicts(['raw', 'json', 'output', 'hex']),
   flag('--hex', 'print values as hexadecimal').conflicts(['raw', 'json', 'output']),
-  flag('-0, --null', 'terminate records with NUL instead of a newline'),
+  nullFlag,
   revealFlag,
 ].map((one) => one.helpGroup('Output:'));
 export type RecordOptions = Partial<OptionsOf<typeof recordFlags>> & OutputOptions;
