@@ -1,6 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { types } from 'node:util';
-import { backoffMs } from '../../shared/async/backoff.ts';
 import { serialQueue } from '../../shared/async/serial-queue.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { mustBe } from '../../shared/formats/check-fields.ts';
@@ -22,14 +20,9 @@ import type {
   SetResult,
 } from '../kv-api.ts';
 import { FollowedMap, type FollowOptions, type ViewClient } from './followed-map.ts';
+import { retryConflicts } from './retry-conflicts.ts';
 import { stoppable } from './stoppable.ts';
 import type { Codec } from './value-codec.ts';
-
-const limits = {
-  /** How long an update without a deadline keeps retrying on write conflicts. */
-  updateMs: 30_000,
-  retry: { initialMs: 1, maxMs: 64 },
-} as const;
 
 export type UpdateOptions = CallOptions & Pick<SetOptions, 'ttlMs' | 'leaseId' | keyof NoteOptions>;
 export type ViewOptions = Omit<
@@ -151,24 +144,21 @@ export class KvView<Value, Input = Value> {
   ): Promise<Next> {
     if (typeof change !== 'function') throw mustBe('change', 'a function', change);
     const options = withSharedDeadline(given);
-    const attempt = async (): Promise<{ value: Next; conflict: MokvError | undefined }> => {
+    const attempt = async (): Promise<{ value: Next } | { conflict: MokvError }> => {
       const item = await this.#client.find(this.#fullKey(key), options);
       const old = await this.#decode(item);
       const stored = item && !isMarker(item) ? item.value : undefined;
       const encode = await this.#codec.edit(old, stored, this.#fullKey(key));
       const value = await change(old);
-      if (value === undefined) return { value, conflict: undefined };
-      return { value, conflict: await this.#replace(key, item, await encode(value), options) };
+      if (value === undefined) return { value };
+      const conflict = await this.#replace(key, item, await encode(value), options);
+      return conflict ? { conflict } : { value };
     };
-    const perfDeadline = options.perfDeadline ?? performance.now() + limits.updateMs;
-    for (let failures = 0; ; failures += 1) {
+    return retryConflicts(
       // Serialize retries per key: if they ran concurrently, all but one would conflict again.
-      const outcome = failures === 0 ? attempt() : this.#updateQueue(attempt, this.#fullKey(key));
-      const { value, conflict } = await outcome;
-      if (conflict === undefined) return value;
-      if (performance.now() > perfDeadline) throw conflict;
-      await delay(Math.random() * backoffMs(limits.retry, failures));
-    }
+      (failures) => (failures === 0 ? attempt() : this.#updateQueue(attempt, this.#fullKey(key))),
+      options.perfDeadline,
+    );
   }
 
   /** Yields [key, value] pairs in key order, from a single revision. `match` applies to the key without the prefix. */
