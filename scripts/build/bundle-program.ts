@@ -48,6 +48,8 @@ const input = {
   // Do not bundle classic-level, which locates its native addon relative to its own files, or the mokv client library,
   // which has its own bundle.
   external: ['classic-level', 'mokv'],
+  // Its default entry is UMD, whose `require` calls a bundler cannot follow.
+  resolve: { alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' } },
   transform,
 } satisfies InputOptions;
 

@@ -23,12 +23,17 @@ import { defineCommand, type Run, withOptions } from '../framework/command-conte
 import { isJson, writeLines } from '../framework/output/output.ts';
 import { expiryText, printValue } from '../framework/output/value-output.ts';
 import { type Entries, printEntries } from './shared/keys/entry-output.ts';
+import { loadFieldFinder } from './shared/keys/field-finder.ts';
 import { listEntries } from './shared/keys/list-entries.ts';
 import { isHumanOutput, recordFlags, recordFormats } from './shared/keys/record-printer.ts';
 
 const flags = [
   ...selectionFlags('select all keys with this prefix'),
-  flag('--default <value>', 'value to print instead of failing if the key does not exist'),
+  flag(
+    '--field <field>',
+    'print one field of a JSON or YAML value, e.g. db.pool or hosts[0]',
+  ).conflicts(['prefix', 'match', 'meta']),
+  flag('--default <value>', 'value to print instead of failing if the key or field does not exist'),
   ...asOfFlags,
   flag('--meta', "print the key's metadata; with -j, also include the value"),
   ...consistencyFlags,
@@ -43,6 +48,7 @@ export const command = defineCommand({
     'mokv get --prefix cfg/',
     'mokv get cfg/a -o json --meta',
     'mokv get cfg/a --default none',
+    'mokv get cfg/app --field db.pool',
     'mokv get cfg/a --rev 48213',
     'mokv get --prefix cfg/ --at 10m',
     'mokv -e 10.0.0.2:8400 get cfg/a --max-lag 500ms',
@@ -93,6 +99,8 @@ async function getSelected(run: Run<typeof flags>, selection: Selection): Promis
 
 async function getNamed(run: Run<typeof flags>, keys: readonly string[]): Promise<void> {
   const { stdout, options } = run;
+  const fieldOf =
+    options.field === undefined ? undefined : await loadFieldFinder(run, options.field);
   const { items, absent, hint } = await withReadClient(run, async (client, read) => {
     const items = await readKeysAsOf(client, keys, options, read);
     const absent = options.default === undefined ? keys.filter((_, index) => !items[index]) : [];
@@ -101,9 +109,12 @@ async function getNamed(run: Run<typeof flags>, keys: readonly string[]): Promis
     return { items, absent, hint };
   });
   const defaultValue = options.default === undefined ? undefined : Buffer.from(options.default);
+  let missingField: MokvError | undefined;
   const found = keys.flatMap((key, index) => {
     const item = items[index];
-    const value = item?.value ?? defaultValue;
+    const field = item && fieldOf?.(item);
+    const value = (field ? field.read() : item?.value) ?? defaultValue;
+    if (value === undefined) missingField ??= field?.notFound();
     return value ? [{ type: 'item', key, value, ageMs: item?.ageMs, meta: item } as const] : [];
   });
   const single = keys.length === 1 && !isJson(options.output) ? found[0] : undefined;
@@ -113,6 +124,7 @@ async function getNamed(run: Run<typeof flags>, keys: readonly string[]): Promis
   else if (options.meta && single.meta) await writeLines(stdout, metaLines(run, single.meta));
   else await printValue(single.value, options, stdout);
   if (absent.length > 0) throw keysNotFound(run, 'get', absent, hint);
+  if (missingField) throw missingField;
 }
 
 async function readKeysAsOf(

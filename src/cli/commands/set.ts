@@ -1,7 +1,11 @@
+import { isUtf8 } from 'node:buffer';
 import { fstatSync } from 'node:fs';
-import type { Condition, SetResult } from '../../client/kv-api.ts';
+import { retryConflicts } from '../../client/keys/retry-conflicts.ts';
+import type { Condition, Item, SetResult } from '../../client/kv-api.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { mask, Secrets } from '../../shared/guards/secrets.ts';
+import { orFailure } from '../../shared/failures.ts';
+import type { DocumentField } from '../../shared/formats/field-document.ts';
+import { isMask, mask, Secrets } from '../../shared/guards/secrets.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
 import { checkKey, checkText } from '../../shared/keys/check-key.ts';
 import { metaFields, valueFields } from '../../shared/keys/key-json.ts';
@@ -15,8 +19,9 @@ import {
   parseTtl,
   parseWholeNumber,
 } from '../framework/arguments/flags.ts';
+import { keysNotFound } from '../framework/arguments/key-selection.ts';
 import { isInline, readValue, valueArgument } from '../framework/arguments/read-input.ts';
-import type { Words } from '../framework/arguments/split-words.ts';
+import { hasFlag, type Words } from '../framework/arguments/split-words.ts';
 import {
   ifRevFlag,
   noteFlag,
@@ -24,13 +29,19 @@ import {
   revisionCondition,
 } from '../framework/arguments/write-options.ts';
 import { type CommandContext, defineCommand, type Run } from '../framework/command-context.ts';
-import { setUnlessErasing } from '../framework/empty-values.ts';
+import { erasedValueError, setUnlessErasing } from '../framework/empty-values.ts';
 import { relativeKeyPath } from '../framework/output/key-to-paste.ts';
 import { formatWriteResult, isJson, printNote, printResult } from '../framework/output/output.ts';
 import { printValue } from '../framework/output/value-output.ts';
 import { isLiteral, warnOrRefuse } from '../framework/safety.ts';
+import { loadFieldFinder } from './shared/keys/field-finder.ts';
 
 const flags = [
+  // A request ID identifies one write, but each retry after a conflict is a different write.
+  flag(
+    '--field <field>',
+    'change one field of a JSON or YAML value, e.g. db.pool or hosts[0]',
+  ).conflicts('requestId'),
   flag('--base64', 'decode the value from Base64'),
   flag('--ttl <duration>', 'expire the key after this duration, e.g. 30s or 7d', parseTtl),
   flag('--keep-ttl', "keep the key's existing expiry").conflicts(['ttl', 'lease']),
@@ -52,12 +63,18 @@ export const command = defineCommand({
     'mokv set cfg/dump < dump.bin',
     "mokv set cfg/empty ''",
     'mokv set cfg/offset -- -5',
+    'mokv set cfg/app --field db.pool 20',
+    'mokv set cfg/app --field db.tls true --if-absent',
     'mokv set session/7 alice --ttl 30m',
     'mokv set nodes/web-1 up --lease 12',
     'mokv set cfg/a 2 --if-rev 48213',
     'mokv set jobs/42 done --request-id job-42',
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7],
+  notes: `--field keeps the field's type, the rest of the value and the key's expiry, and retries if the
+key changes concurrently. --if-absent, --if-value and --prev then apply to the field. A new or
+null field takes a JSON value, and any other text as a string. Quote a name that has a dot:
+--field 'labels."a.b"'.`,
   arguments: [argument('<key>', 'key to write'), valueArgument],
   flags,
   schema: ({ z, keySchema, metaShape, revisionSchema, valueShape }) =>
@@ -81,9 +98,52 @@ export const command = defineCommand({
 type SetRun = Run<typeof flags>;
 
 async function set(run: SetRun, key: string, typed: string | undefined): Promise<void> {
+  if (run.options.field !== undefined)
+    return print(run, key, await setField(run, key, run.options.field, typed));
   const operation = await toOperation(run, key, typed);
   const result = await withClient(run, (client, call) => setUnlessErasing(client, operation, call));
   await print(run, key, result);
+}
+
+async function setField(
+  run: SetRun,
+  key: string,
+  path: string,
+  typed?: string,
+): Promise<SetResult> {
+  const fieldOf = await loadFieldFinder(run, path);
+  const { value, ifEmpty, ttlMs, leaseId } = await toOperation(run, key, typed);
+  if (!isUtf8(value)) throw new MokvError('USAGE', 'the value of a field must be valid UTF-8');
+  const expiry = { ttlMs, leaseId, keepTtl: ttlMs === undefined && leaseId === undefined };
+  return withClient(run, (client, call) =>
+    retryConflicts(async () => {
+      const item = await client.find(key, call);
+      if (item === undefined) throw keysNotFound(run, 'get', [key]);
+      const field = fieldOf(item);
+      checkConditions(run, item, field);
+      if (ifEmpty && !field.isBlank) throw erasedValueError([key]);
+      const old = run.options.prev ? field.read() : undefined;
+      const condition = revisionCondition(item.modRevision);
+      const write = { ...call, ...expiry, valueType: item.valueType, condition };
+      const written = client.set(key, field.write(`${bufferOf(value)}`), write);
+      const result = await orFailure(written, ['CONDITION_FAILED']);
+      if (result instanceof MokvError) return { conflict: result };
+      return { value: { ...result, previous: old && { ...item, value: old } } };
+    }, call.perfDeadline),
+  );
+}
+
+function checkConditions(run: SetRun, { key, modRevision }: Item, target: DocumentField): void {
+  const { ifAbsent, ifRev = modRevision, ifValue } = run.options;
+  const failure = (message: string): MokvError => new MokvError('CONDITION_FAILED', message);
+  if (modRevision === 0)
+    throw new MokvError('UNIMPLEMENTED', '--field needs conditional writes, which mökv lacks');
+  if (ifRev !== modRevision) throw failure(`key ${quoted(key)} is at revision ${modRevision}`);
+  if (target.field && ifAbsent) throw failure(`${target.name} already exists`);
+  if (!target.field && !ifAbsent)
+    throw target.notFound(target.parent && 'to add the field, use --if-absent');
+  if (ifValue !== undefined && `${target.read()}` !== ifValue)
+    throw failure(`${target.name} has a different value`);
 }
 
 async function toOperation(run: SetRun, key: string, typed: string | undefined) {
@@ -107,7 +167,7 @@ async function toOperation(run: SetRun, key: string, typed: string | undefined) 
     const message = `this sets a single key named ${quoted(key)}`;
     warnOrRefuse(run, { check: 'assignment', message, hint });
   }
-  if (!isLiteral(run) && isMaskedCopy(key, bufferOf(value))) {
+  if (!isLiteral(run) && isMaskedCopy(run, key, bufferOf(value))) {
     const hint =
       'copy the value from a listing with --reveal, or put -- before the key if you mean it';
     const message = `the value has ${mask} in place of a secret`;
@@ -128,8 +188,9 @@ async function toOperation(run: SetRun, key: string, typed: string | undefined) 
 }
 
 /** Whether the value has the mask exactly where a listing would put it. */
-function isMaskedCopy(key: string, value: Buffer): boolean {
+function isMaskedCopy({ options }: SetRun, key: string, value: Buffer): boolean {
   if (!value.includes(mask)) return false;
+  if (options.field && isMask(`${value}`.trim())) return true;
   return value.equals(Secrets.builtIn.mask(key, Buffer.from(`${value}`.replaceAll(mask, 'x'))));
 }
 
@@ -183,7 +244,8 @@ async function print(
 ): Promise<void> {
   const { stdout } = run;
   if (run.options.prev && !isJson(run.options.output)) {
-    if (previous === undefined) return printNote(run, `created ${quoted(key)}`);
+    if (previous === undefined)
+      return printNote(run, run.options.field ? 'added the field' : `created ${quoted(key)}`);
     // For `set`, --base64 applies to the input, not the output.
     return printValue(previous.value, { ...run.options, base64: false }, stdout);
   }
@@ -197,7 +259,7 @@ async function print(
 function suggest(given: Words | undefined, ...operands: string[]): Hint {
   const flags = (given?.flags ?? []).flatMap(({ option, value }) => [
     option.long ?? [],
-    value ?? [],
+    value && option.long === '--if-value' ? 'OLD' : (value ?? []),
   ]);
   return advice`${mokvCommand(['set', ...flags.flat()])} ${sh`${operands}`}`;
 }
@@ -207,7 +269,8 @@ function excessHint(given: Words): Hint {
   // If the value looks like JSON, use a fixed example in the hint. The user's own text is no longer valid JSON, because
   // the shell has stripped its double quotes.
   const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');
-  return advice`put the value in quotes, as in: ${suggest(given, key, unlessSecret(key, value))}`;
+  const shown = hasFlag(given, '--field') ? 'THE VALUE' : unlessSecret(key, value);
+  return advice`put the value in quotes, as in: ${suggest(given, key, shown)}`;
 }
 
 /** An error may end up in a CI log. */

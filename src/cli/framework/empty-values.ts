@@ -23,7 +23,7 @@ export function isGuarded(operation: AnyOperation): operation is SetOperation {
 }
 
 /** `isIdUsed` means that the cluster has recorded this failure under the request ID. */
-function erasedValueError(keys: readonly string[], isIdUsed = false): MokvError {
+export function erasedValueError(keys: readonly string[], isIdUsed = false): MokvError {
   const which = `${keys.length === 1 ? 'the key' : 'one of the keys'} ${formatKeySamples(keys)}`;
   return refusal({
     check: 'empty-input',

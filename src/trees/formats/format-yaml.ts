@@ -1,10 +1,11 @@
 import { isUtf8 } from 'node:buffer';
 import { MokvError } from '../../shared/errors.ts';
+import { formatString } from '../../shared/formats/yaml-scalars.ts';
 import { formatKeyCount } from '../../shared/keys/key-samples.ts';
 import { listLength } from '../../shared/keys/lists.ts';
 import { isMarker, type ValueType } from '../../shared/keys/value-type.ts';
 import { isExportedBare, isExportedTyped, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
-import { jsonText, quoted } from '../../shared/text/quoted.ts';
+import { quoted } from '../../shared/text/quoted.ts';
 import { emptyKeyComments, foldersOf, isFolderKey, type Leaf } from './empty-keys.ts';
 import type { ExportOptions } from './file-format.ts';
 
@@ -119,15 +120,4 @@ function formatValue(scalar: Scalar, indent: string): string {
   const fitsBlock = body.includes('\n') && !/^\s|\s$|[ \t]\n|(?![\n\t ])[\p{C}\p{Z}]/u.test(body);
   if (!fitsBlock) return formatString(text);
   return `${body === text ? '|-' : '|'}\n${body.replaceAll(/^(?=.)/gm, indent)}`;
-}
-
-function formatString(text: string): string {
-  const isPlain =
-    /^[\p{L}_/][\p{L}\w./@: -]*$/u.test(text) &&
-    !/: |[: ]$|^\/\/|^(y|n|yes|no|on|off|true|false|null)$/i.test(text);
-  if (isPlain) return text;
-  return jsonText(text).replaceAll(
-    /[\ufeff\ufffe\uffff]/g,
-    (one) => `\\u${one.charCodeAt(0).toString(16)}`,
-  );
 }

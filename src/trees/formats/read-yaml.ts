@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { Schema } from 'yaml';
 import { MokvError } from '../../shared/errors.ts';
+import { implicitTypes } from '../../shared/formats/yaml-scalars.ts';
 import type { DocumentPath, FileContent } from './file-content.ts';
 import { type FileOptions, selectDocuments } from './file-format.ts';
 import { isYamlMap, parseYamlDocuments, YamlScalar } from './parse-yaml.ts';
@@ -57,18 +57,10 @@ function addScalar(content: FileContent, path: DocumentPath, { value, style }: Y
     content.set(name, value);
     content.setType(name, isUtf8(value) ? 'binary' : undefined);
   } else if (style === 'plain' || style === 'string') {
-    const isLiteral = style === 'plain' && typePatterns.some((pattern) => pattern.test(value));
+    const isLiteral = style === 'plain' && implicitTypes(value).length > 0;
     content.setScalar(name, value, isLiteral);
   } else {
     content.setBlank(name, style === 'blank' ? style : 'swallowed');
     content.setType(name, style === 'emptyBlock' ? undefined : 'literal');
   }
 }
-
-/**
- * Patterns for unquoted scalars that YAML parses as something other than a string. They include YAML 1.1, used by Helm
- * and Spring, in which `no` is a boolean and `2026-01-01` is a date.
- */
-const typePatterns = ['core', 'yaml-1.1'].flatMap((schema) =>
-  new Schema({ schema }).tags.flatMap((tag) => ('test' in tag && tag.test ? [tag.test] : [])),
-);

@@ -32,6 +32,7 @@ interface Position {
   readonly command: Command | undefined;
   /** The number of positional arguments seen so far. */
   readonly argumentCount: number;
+  readonly firstArgument: string | undefined;
   /** The flag whose value is the next word. */
   readonly pending: Option | undefined;
   /** The values of the flags before the cursor. */
@@ -56,6 +57,7 @@ export async function positionAfter(
   return {
     command: isGroup(command) && argumentCount > 0 ? undefined : command,
     argumentCount,
+    firstArgument: operands[0],
     pending,
     given: Object.fromEntries(
       all.flatMap((one) => (one.value ? [[one.option.attributeName(), one.value]] : [])),
@@ -95,13 +97,17 @@ function isGroup(command: Command): boolean {
 
 async function candidatesAt(
   context: CommandContext,
-  { command, argumentCount, pending, given, isLiteral }: Position,
+  { command, argumentCount, firstArgument, pending, given, isLiteral }: Position,
   current: string,
 ): Promise<Completion> {
   if (command === undefined) return { candidates: [], next: 'done' };
   // An optional value cannot look like a flag.
   if (pending !== undefined && (pending.required || !current.startsWith('-'))) {
-    return completeValue(context, given, { ...completionTargetOf(pending), current });
+    return completeValue(context, given, {
+      ...completionTargetOf(pending),
+      current,
+      firstArgument,
+    });
   }
   if (current.startsWith('-') && !isLiteral) {
     const [flag = '', ...rest] = current.split('=');
@@ -111,6 +117,7 @@ async function candidatesAt(
     const found = await completeValue(context, given, {
       ...completionTargetOf(option),
       current: value,
+      firstArgument,
     });
     return withLead(`${flag}=`, found);
   }

@@ -3,11 +3,12 @@ import { readContexts } from '../../../client/contexts/context-file.ts';
 import { underPrefix } from '../../../client/keys/key-range.ts';
 import type { RangeEntry } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
+import { formatFieldPath, parseFieldPath } from '../../../shared/formats/field-path.ts';
 import { commonPrefix } from '../../../shared/text/common-prefix.ts';
 import { count, formatBytes } from '../../../shared/text/quantity.ts';
 import { isPlainWord } from '../../../shared/text/shell-word.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { pathTo, splitPath } from '../../../terminal/key-path.ts';
+import { pathTo, resolvePath, splitPath } from '../../../terminal/key-path.ts';
 import { withClient } from '../arguments/connection-options.ts';
 import { type CommandContext, visibleCommands, withOptions } from '../command-context.ts';
 
@@ -32,6 +33,7 @@ interface CompletionTarget {
   readonly name: string;
   readonly choices: readonly string[];
   readonly current: string;
+  readonly firstArgument?: string | undefined;
 }
 
 /** The candidates for the word at the cursor, and what the shell should do with them. */
@@ -53,7 +55,7 @@ export interface Completion {
 export async function completeValue(
   context: CommandContext,
   given: Readonly<Record<string, string>>,
-  { name, choices, current }: CompletionTarget,
+  { name, choices, current, firstArgument }: CompletionTarget,
 ): Promise<Completion> {
   if (choices.length > 0) return toCompletion(choices);
   switch (name) {
@@ -67,6 +69,8 @@ export async function completeValue(
       const all = await keysUnder(context, given, current);
       return { ...all, candidates: all.candidates.filter(({ word }) => word.endsWith('/')) };
     }
+    case 'field':
+      return fieldsOf(context, given, firstArgument ?? '', current);
     case 'name':
     case 'node':
       return queryCluster(context, given, nodeNames);
@@ -117,6 +121,32 @@ async function keysUnder(
       ? completeKeys(client, typed, call)
       : completePaths(client, context.folder.prefix, typed, call),
   );
+}
+
+/** Offers the names in the map or list that `typed` has reached. A secret key's names may be part of the secret. */
+async function fieldsOf(
+  context: CommandContext,
+  given: Readonly<Record<string, string>>,
+  path: string,
+  typed: string,
+): Promise<Completion> {
+  if (context.environment.completeKeys === 'off') return toCompletion([]);
+  const { DocumentField } = await import('../../../shared/formats/field-document.ts');
+  return queryCluster(context, given, async (client, call) => {
+    const key = context.folder ? resolvePath(context.folder.prefix, path) : path;
+    const [item, secrets] = await Promise.all([client.get(key, call), client.guards.secrets(call)]);
+    if (secrets.hasKey(key)) return toCompletion([]);
+    const lead = typed.slice(0, typed.lastIndexOf('.') + 1);
+    const above = lead.length > 1 ? parseFieldPath(lead.slice(0, -1)) : [];
+    const candidates = [...(new DocumentField(key, item.value, above).field?.fields ?? [])]
+      .map(([name, { kind, fields }]) => ({
+        word: lead + formatFieldPath([name]) + (fields?.size ? '.' : ''),
+        description: kind,
+      }))
+      .filter(({ word }) => word.startsWith(typed));
+    const next = candidates.some(({ word }) => word.endsWith('.')) ? 'nospace' : 'done';
+    return offerOnly({ candidates, next }, (word, at) => at < limits.keysMax && isPlainWord(word));
+  });
 }
 
 async function nodeNames({ cluster }: KvClient, call: CallLimits): Promise<Completion> {

@@ -52,10 +52,10 @@ function quoteStart(start: string): string {
   return quoteWord(start).replace(/"$/, '');
 }
 
-/** Quotes a candidate and appends a space, unless it is a key prefix or a flag that still needs a value. */
+/** Quotes a candidate and appends a space, unless it is a key prefix, the start of a field's path, or a flag that still needs a value. */
 function toLineCandidate({ word, description }: Candidate, current: string): LineCandidate {
   return {
-    text: /[/=]$/.test(word) ? quoteStart(word) : `${quoteWord(word)} `,
+    text: /[/=.]$/.test(word) ? quoteStart(word) : `${quoteWord(word)} `,
     label: word.slice(current.lastIndexOf('/') + 1) || word,
     tone: word.endsWith('/') ? 'name' : 'normal',
     description,

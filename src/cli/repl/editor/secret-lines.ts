@@ -12,14 +12,25 @@ const limits = { guardsMs: 5000 } as const;
 
 export type Place = Pick<CommandContext, 'commands' | 'folder'>;
 
-/** Whether a line has a private key or a URL with a password, or writes a key that `secrets` guards. */
+/** Whether a line has a private key or a URL with a password, or writes a key or field that `secrets` guards. */
 export function writesSecret(place: Place, line: string, secrets: Secrets): boolean {
   const commands = wordsOf(trySplitTyped(line).commands);
   const isSecret = (value: Uint8Array): boolean => secrets.mask('', value) !== value;
+  const keys = writtenKeys(place, commands);
+  const fields = keys.length > 0 ? commands.flatMap(fieldNames) : [];
+  const texts = [...commands.flat(), ...fields.map((name) => `${name}: x`)];
   return (
-    commands.flat().some((word) => isSecret(Buffer.from(word))) ||
-    writtenKeys(place, commands).some((key) => secrets.hasKey(key))
+    texts.some((text) => isSecret(Buffer.from(text))) ||
+    [...keys, ...fields.map((name) => `.${name}`)].some((key) => secrets.hasKey(key))
   );
+}
+
+/** Returns the parts of each --field path, which may be invalid. */
+function fieldNames(words: readonly string[]): string[] {
+  const paths = words.filter(
+    (word, at) => word.startsWith('--field=') || words[at - 1] === '--field',
+  );
+  return paths.flatMap((path) => path.split(/["=[\]]/));
 }
 
 /** Like `writesSecret`, with the cluster's guards. True if the line may write to another cluster, or after Ctrl-C. */
