@@ -146,10 +146,10 @@ describe.concurrent('three nodes with one configuration', () => {
       (await readFile(join(home, file), 'utf8').catch(() => '')).split('\n').slice(0, -1);
     for (const node of nodes) node.spawn();
     await mustRun(nodes[0], ['wait', '--nodes', '3', '--timeout', '60s']);
-    // Right after startup, a backup may come from a node other than the preferred one.
-    const file = await until('two backups in a row by one node', async () => {
-      const [before, last] = (await linesOf('saved')).slice(-2);
-      return before && last && dirname(before) === dirname(last) ? last : undefined;
+    const file = await until('two nodes that alternate', async () => {
+      const files = (await linesOf('saved')).slice(-3);
+      const [first, second, third] = files.map(dirname);
+      return first === third && first !== second ? files[2] : undefined;
     });
     const position = names.findIndex((name) => file.endsWith(`-${name}.snap`));
     const saver = nodes[position] as NodeProcess;

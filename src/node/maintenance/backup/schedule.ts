@@ -1,8 +1,9 @@
 /**
  * Decides which node saves a backup and when. Pure: no clock or I/O. Time is divided into periods aligned to the Unix
- * epoch, and a period is complete once any node has saved a backup in it. Until then, every node derives the same queue
- * from the gossip pool and waits one time slot (turn) longer than the node ahead of it, so failover needs no action
- * from a node that cannot save. If nodes disagree on the order, the result is an extra backup, never a missed one.
+ * epoch, and a period is complete while a live member has saved a backup in it, because a backup may be lost with its
+ * node. Otherwise, every node derives the same queue from the gossip pool and waits one time slot (turn) longer than the
+ * node ahead of it, so failover needs no action from a node that cannot save. If nodes disagree on the order, the result
+ * is an extra backup, never a missed one.
  *
  * Coordination uses gossip because a log entry would need a new cluster version, and a lock would modify the user's
  * keys.
@@ -67,14 +68,19 @@ export function initialSchedule(newest: Success | undefined): Schedule {
 export function advance(schedule: Schedule, input: ScheduleInput): Schedule {
   const { everyMs, nowMs, monotonicMs } = input;
   const newest = findNewest(schedule.newest, input.reports, input);
-  if (isInCurrentPeriod(newest?.timeMs, input)) {
+  const saver = input.reports.find(({ node }) => node === newest?.node);
+  const isKept = newest && saver && saver.savedMs >= newest.timeMs;
+  const available = isKept ? newest : findNewest(undefined, input.reports, input);
+  if (isInCurrentPeriod(available?.timeMs, input)) {
     if (newest === schedule.newest) return { ...schedule, queue: undefined };
     // Wait after each new backup, so that a clock that jumps back and forth between periods does not trigger continuous
     // backups. The wait ends within the current period, so it has no effect if the clock is correct.
     const pauseMs = Math.min(everyMs / 4, everyMs - (nowMs % everyMs));
     return { newest, queue: undefined, notBeforeMs: monotonicMs + pauseMs };
   }
-  const position = monotonicMs < schedule.notBeforeMs ? undefined : queuePosition(input);
+  const isLost = saver === undefined && isInCurrentPeriod(newest?.timeMs, input);
+  const isPaused = monotonicMs < schedule.notBeforeMs && !isLost;
+  const position = isPaused ? undefined : queuePosition(input, available?.node);
   if (position === schedule.queue?.position) return { ...schedule, newest };
   const queue = position === undefined ? undefined : { position, sinceMs: monotonicMs };
   return { ...schedule, newest, queue };
@@ -124,16 +130,21 @@ export function findNewest(
 }
 
 /**
- * Returns this node's position in the backup queue: followers by name, then the leader, then nodes whose backup failed
- * in this period.
+ * Returns this node's position in the backup queue: followers, starting with the one whose own backup is oldest, then
+ * the leader, whose load delays every write, then `lastSaver`, so that the two newest backups are on different machines,
+ * and finally nodes whose backup failed in this period.
  */
-function queuePosition(input: ScheduleInput): number | undefined {
+function queuePosition(input: ScheduleInput, lastSaver: string | undefined): number | undefined {
   const { self, leader, reports } = input;
   if (leader === undefined || reports.some(({ isSaving }) => isSaving)) return undefined;
   const rankOf = ({ node, failedMs }: Report): number =>
-    (isInCurrentPeriod(failedMs, input) ? 2 : 0) + (node === leader ? 1 : 0);
+    (isInCurrentPeriod(failedMs, input) ? 4 : 0) +
+    (node === lastSaver ? 2 : 0) +
+    (node === leader ? 1 : 0);
   return reports
-    .toSorted((a, b) => rankOf(a) - rankOf(b) || (a.node < b.node ? -1 : 1))
+    .toSorted(
+      (a, b) => rankOf(a) - rankOf(b) || a.savedMs - b.savedMs || (a.node < b.node ? -1 : 1),
+    )
     .findIndex(({ node }) => node === self);
 }
 
