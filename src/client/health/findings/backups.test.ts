@@ -57,7 +57,7 @@ const stopped = 'backup-stopped: scheduled backups have stopped: no member has b
 it.each<[string, mokv.v1.IBackupCoverage, (mokv.v1.IBackupStatus | null)[], string[]]>([
   ['no member has backup-dir', {}, [null], [stopped]],
   ['only a removed node has backup-dir', {}, [null, aged(1)], [stopped]],
-  ['a member has just restarted with backup-dir', {}, [aged(1)], []],
+  ['a member has just restarted with backup-dir', {}, [aged(1, 'n1')], []],
   ['the warning was dismissed', { dismissed: true }, [null, aged(99)], []],
   [
     'gossip has forgotten the member with backup-dir',
@@ -80,7 +80,22 @@ it('only notes that restored data has no backups, until a member has backup-dir'
     assess({ ...viewOf([backup], []), status }).findings.filter(({ check }) => check === 'backup');
   expect(findingsOf(null)).toMatchObject([{ code: 'backup-stopped', severity: 'notice' }]);
   expect(backupCheck({ ...viewOf([null], []), status })).toBeUndefined();
-  expect(findingsOf(aged(1))).toEqual([]);
+  expect(findingsOf(aged(1, 'n1'))).toEqual([]);
+});
+
+it.each<[string, string, mokv.v1.IBackupMember[], string[]]>([
+  ['is on a member that responds', 'n1', [{ id: 'n1' }, { id: 'n2' }], []],
+  ['is on a member that only the leader reaches', 'n2', [{ id: 'n1' }, { id: 'n2' }], []],
+  ['is on a member that is down', 'n3', [{ id: 'n1' }, { id: 'n3' }], ['backup-unreachable']],
+  ['is on a removed node', 'n4', [{ id: 'n1' }, { id: 'n2' }], ['backup-unreachable']],
+  ['is on the only member with backup-dir', 'n1', [{ id: 'n1' }], ['backup-single-node']],
+  ['is uploaded by that member', 'n1', [{ id: 'n1', settings: ['backup-command'] }], []],
+])('passes the check, and notes any risk, if the last backup %s', (_, node, members, codes) => {
+  const view = viewOf([aged(1, node)], []);
+  view.status.backupCoverage = { members };
+  const found = assess(view).findings.filter(({ check }) => check === 'backup');
+  expect(found).toMatchObject(codes.map((code) => ({ code, severity: 'notice' })));
+  expect(backupCheck(view)?.state).toBe('ok');
 });
 
 it('does not mark the cluster unhealthy', () => {
@@ -93,8 +108,8 @@ function backupCheck(view: ReturnType<typeof viewOf>) {
   return clusterChecks(assess(view), { maxContact: 2000 }).find(({ name }) => name === 'backup');
 }
 
-function aged(hours: number): mokv.v1.IBackupStatus {
-  return { lastSuccessMs: now - hours * hourMs, lastSuccessNode: 'n2' };
+function aged(hours: number, lastSuccessNode = 'n2'): mokv.v1.IBackupStatus {
+  return { lastSuccessMs: now - hours * hourMs, lastSuccessNode };
 }
 
 function viewOf(backups: (mokv.v1.IBackupStatus | null)[], members: mokv.v1.IPoolMember[]) {
@@ -103,5 +118,7 @@ function viewOf(backups: (mokv.v1.IBackupStatus | null)[], members: mokv.v1.IPoo
     return [`n${index + 1}`, new mokv.v1.StatusResponse({ backup })] as const;
   });
   const pool = new mokv.v1.MembersResponse({ members });
-  return { status: new mokv.v1.StatusResponse(), pool, nodes: new Map(nodes), now };
+  const servers = [{ id: 'n1' }, { id: 'n2' }, { id: 'n3' }];
+  const status = new mokv.v1.StatusResponse({ servers, peers: [{ id: 'n2', lastContactMs: 1 }] });
+  return { status, pool, nodes: new Map(nodes), now };
 }

@@ -1,6 +1,6 @@
 import type { mokv } from '../../../api/gen/messages.js';
 import { formatAge } from '../../../shared/text/quantity.ts';
-import { type ClusterView, memberStatuses } from '../cluster-view.ts';
+import { type ClusterView, hasRecentContact, memberStatuses } from '../cluster-view.ts';
 import { type Findings, idsOf } from '../finding.ts';
 
 const limits = {
@@ -39,6 +39,7 @@ export function* backupFindings(view: ClusterView): Findings {
     return;
   }
   if (newest === undefined) return;
+  yield* locationFindings(view);
   const { state, text, value } = newest;
   const failures = [...view.nodes].flatMap(([id, { backup }]) =>
     backup?.failure ? { id, failure: backup.failure } : [],
@@ -56,6 +57,42 @@ export function* backupFindings(view: ClusterView): Findings {
   };
 }
 
+/** These are notices, because backup-dir may be on shared storage, which no node can detect. */
+function* locationFindings(view: ClusterView): Findings {
+  const { servers, backupCoverage } = view.status;
+  const savers = backupCoverage?.members ?? [];
+  const saver = savers.length === 1 && servers.length > 1 ? savers[0] : undefined;
+  if (saver && !saver.settings?.includes('backup-command')) {
+    yield {
+      code: 'backup-single-node',
+      severity: 'notice',
+      what: `only ${saver.id} saves backups, so losing its machine may lose them all`,
+      evidence: `no other member has backup-dir, and ${saver.id} has no backup-command`,
+      fix: 'set backup-dir on the other members too',
+      check: 'backup',
+    };
+  }
+  const holder = newestStatus(view)?.lastSuccessNode;
+  const isAvailable = (id: string): boolean =>
+    servers.some((server) => server.id === id) &&
+    (view.nodes.has(id) || hasRecentContact(view, id));
+  if (!holder || isAvailable(holder)) return;
+  yield {
+    code: 'backup-unreachable',
+    severity: 'notice',
+    what: `the last backup was saved by ${holder}, which is unreachable or removed`,
+    evidence: 'no other member has saved a backup since, which requires a quorum',
+    fix: "run 'mokv snapshot list' to see which backups are available",
+    check: 'backup',
+  };
+}
+
+function newestStatus({ nodes }: ClusterView): mokv.v1.IBackupStatus | undefined {
+  return [...nodes.values()]
+    .flatMap(({ backup }) => backup ?? [])
+    .toSorted((a, b) => (b.lastSuccessMs ?? 0) - (a.lastSuccessMs ?? 0))[0];
+}
+
 /** Whether the cluster has had scheduled backups, and no member has backup-dir now. */
 function haveStopped(view: ClusterView): boolean {
   const coverage = view.status.backupCoverage;
@@ -68,7 +105,6 @@ function haveStopped(view: ClusterView): boolean {
 export function newestBackup(view: ClusterView): BackupVerdict | undefined {
   const {
     status: { backupCoverage: coverage },
-    nodes,
     pool,
     now,
   } = view;
@@ -76,9 +112,7 @@ export function newestBackup(view: ClusterView): BackupVerdict | undefined {
     const text = 'scheduled backups have stopped: no member has backup-dir';
     return coverage?.dismissed ? undefined : { state: 'warning', text, value: -1 };
   }
-  const [newest] = [...nodes.values()]
-    .flatMap(({ backup }) => backup ?? [])
-    .toSorted((a, b) => (b.lastSuccessMs ?? 0) - (a.lastSuccessMs ?? 0));
+  const newest = newestStatus(view);
   if (newest !== undefined) return backupAge(newest, now);
   const unresponsive =
     coverage?.members?.map(({ id }) => id) ??
