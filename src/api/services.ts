@@ -186,6 +186,11 @@ export const clusterService = {
   hash: method('/mokv.v1.Cluster/Hash', mokv.v1.HashRequest, mokv.v1.HashResponse),
   raftLog: method('/mokv.v1.Cluster/RaftLog', mokv.v1.RaftLogRequest, mokv.v1.RaftLogResponse),
   nodeInfo: method('/mokv.v1.Cluster/NodeInfo', mokv.v1.NodeInfoRequest, mokv.v1.NodeInfoResponse),
+  listBackups: method(
+    '/mokv.v1.Cluster/ListBackups',
+    mokv.v1.ListBackupsRequest,
+    mokv.v1.ListBackupsResponse,
+  ),
   okToStop: method('/mokv.v1.Cluster/OkToStop', mokv.v1.OkToStopRequest, mokv.v1.OkToStopResponse),
   saveSnapshot: serverStream(
     '/mokv.v1.Cluster/SaveSnapshot',

@@ -223,10 +223,15 @@ async function* withWholeHead(chunks: Input['chunks']): AsyncGenerator<Buffer> {
 
 /** Yields the data section of a file that `readSnapshotFile` has already verified. */
 export async function* readSnapshotData(path: string): AsyncGenerator<Uint8Array, void, undefined> {
-  const { headBytes } = parseHead(await buffer(readRange(path, 0, limits.headBytesMax)), path);
+  const { headBytes } = await readHead(path);
   const end = (await stat(path)).size - limits.digestBytes;
   if (end <= headBytes) throw corruptFileError(path, 'unexpected end of data');
   yield* readRange(path, headBytes, end);
+}
+
+/** Reads and parses only the header, so the rest of the file may still be corrupt. */
+export async function readHead(path: string): Promise<Head> {
+  return parseHead(await buffer(readRange(path, 0, limits.headBytesMax)), path);
 }
 
 interface Head {

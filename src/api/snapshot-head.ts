@@ -4,6 +4,9 @@
  */
 export const magic = 'mokv snapshot 1\n';
 
+/** Matches scheduled backups: mokv-SERIES-TIME-INDEX-NODE.snap, with a .part suffix until the file is verified. */
+export const backupNamePattern = /^mokv-([0-9a-z]+)-(\d{8}T\d{6}Z)-(\d+)-(.+)\.snap(\.part)?$/;
+
 /** Describes where and when a snapshot was taken. */
 export interface SnapshotOrigin {
   readonly index: number;

@@ -316,7 +316,7 @@ export const commandTable: readonly CommandEntry[] = [
     name: 'snapshot',
     summary: 'Back up and restore the store',
     group: 'Backups',
-    readOnly: ['verify', 'inspect'],
+    readOnly: ['list', 'verify', 'inspect'],
     load: () => import('./commands/snapshot/snapshot.ts'),
   },
   {

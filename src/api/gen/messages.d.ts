@@ -7204,6 +7204,183 @@ export namespace mokv {
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.StepDownResponse;
         }
 
+        /** Properties of a ListBackupsRequest. */
+        interface IListBackupsRequest {
+        }
+
+        /** Represents a ListBackupsRequest. */
+        class ListBackupsRequest {
+
+            /**
+             * Constructs a new ListBackupsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListBackupsRequest);
+
+            /**
+             * Creates a new ListBackupsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListBackupsRequest instance
+             */
+            static create(properties?: mokv.v1.IListBackupsRequest): mokv.v1.ListBackupsRequest;
+
+            /**
+             * Encodes the specified ListBackupsRequest message. Does not implicitly {@link mokv.v1.ListBackupsRequest.verify|verify} messages.
+             * @param message ListBackupsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.IListBackupsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListBackupsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListBackupsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListBackupsRequest;
+        }
+
+        /** Properties of a ListBackupsResponse. */
+        interface IListBackupsResponse {
+
+            /** ListBackupsResponse directory */
+            directory?: (string|null);
+
+            /** ListBackupsResponse files */
+            files?: (mokv.v1.IBackupFile[]|null);
+
+            /** ListBackupsResponse omitted */
+            omitted?: (number|null);
+        }
+
+        /** Represents a ListBackupsResponse. */
+        class ListBackupsResponse {
+
+            /**
+             * Constructs a new ListBackupsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IListBackupsResponse);
+
+            /** ListBackupsResponse directory. */
+            directory: string;
+
+            /** ListBackupsResponse files. */
+            files: mokv.v1.IBackupFile[];
+
+            /** ListBackupsResponse omitted. */
+            omitted: number;
+
+            /**
+             * Creates a new ListBackupsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListBackupsResponse instance
+             */
+            static create(properties?: mokv.v1.IListBackupsResponse): mokv.v1.ListBackupsResponse;
+
+            /**
+             * Encodes the specified ListBackupsResponse message. Does not implicitly {@link mokv.v1.ListBackupsResponse.verify|verify} messages.
+             * @param message ListBackupsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.IListBackupsResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListBackupsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListBackupsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.ListBackupsResponse;
+        }
+
+        /** Properties of a BackupFile. */
+        interface IBackupFile {
+
+            /** BackupFile path */
+            path?: (string|null);
+
+            /** BackupFile savedBy */
+            savedBy?: (string|null);
+
+            /** BackupFile clusterId */
+            clusterId?: (string|null);
+
+            /** BackupFile isOtherCluster */
+            isOtherCluster?: (boolean|null);
+
+            /** BackupFile timeMs */
+            timeMs?: (number|null);
+
+            /** BackupFile bytes */
+            bytes?: (number|null);
+
+            /** BackupFile revision */
+            revision?: (number|null);
+        }
+
+        /** Represents a BackupFile. */
+        class BackupFile {
+
+            /**
+             * Constructs a new BackupFile.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: mokv.v1.IBackupFile);
+
+            /** BackupFile path. */
+            path: string;
+
+            /** BackupFile savedBy. */
+            savedBy: string;
+
+            /** BackupFile clusterId. */
+            clusterId: string;
+
+            /** BackupFile isOtherCluster. */
+            isOtherCluster: boolean;
+
+            /** BackupFile timeMs. */
+            timeMs: number;
+
+            /** BackupFile bytes. */
+            bytes: number;
+
+            /** BackupFile revision. */
+            revision?: (number|null);
+
+            /**
+             * Creates a new BackupFile instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupFile instance
+             */
+            static create(properties?: mokv.v1.IBackupFile): mokv.v1.BackupFile;
+
+            /**
+             * Encodes the specified BackupFile message. Does not implicitly {@link mokv.v1.BackupFile.verify|verify} messages.
+             * @param message BackupFile message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: mokv.v1.IBackupFile, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupFile message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns BackupFile
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): mokv.v1.BackupFile;
+        }
+
         /** Properties of a DismissBackupsRequest. */
         interface IDismissBackupsRequest {
         }

@@ -20197,6 +20197,504 @@ export const mokv = $root.mokv = (() => {
             return StepDownResponse;
         })();
 
+        v1.ListBackupsRequest = (function() {
+
+            /**
+             * Properties of a ListBackupsRequest.
+             * @memberof mokv.v1
+             * @interface IListBackupsRequest
+             */
+
+            /**
+             * Constructs a new ListBackupsRequest.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListBackupsRequest.
+             * @constructor
+             * @param {mokv.v1.IListBackupsRequest=} [properties] Properties to set
+             */
+            const ListBackupsRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Creates a new ListBackupsRequest instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListBackupsRequest
+             * @static
+             * @param {mokv.v1.IListBackupsRequest=} [properties] Properties to set
+             * @returns {mokv.v1.ListBackupsRequest} ListBackupsRequest instance
+             */
+            ListBackupsRequest.create = function(properties) {
+                return new ListBackupsRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ListBackupsRequest message. Does not implicitly {@link mokv.v1.ListBackupsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListBackupsRequest
+             * @static
+             * @param {mokv.v1.IListBackupsRequest} message ListBackupsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListBackupsRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a ListBackupsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListBackupsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListBackupsRequest} ListBackupsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListBackupsRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.ListBackupsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListBackupsRequest;
+        })();
+
+        v1.ListBackupsResponse = (function() {
+
+            /**
+             * Properties of a ListBackupsResponse.
+             * @memberof mokv.v1
+             * @interface IListBackupsResponse
+             * @property {string|null} [directory] ListBackupsResponse directory
+             * @property {Array.<mokv.v1.IBackupFile>|null} [files] ListBackupsResponse files
+             * @property {number|null} [omitted] ListBackupsResponse omitted
+             */
+
+            /**
+             * Constructs a new ListBackupsResponse.
+             * @memberof mokv.v1
+             * @classdesc Represents a ListBackupsResponse.
+             * @constructor
+             * @param {mokv.v1.IListBackupsResponse=} [properties] Properties to set
+             */
+            const ListBackupsResponse = function (properties) {
+                this.files = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ListBackupsResponse directory.
+             * @member {string} directory
+             * @memberof mokv.v1.ListBackupsResponse
+             * @instance
+             */
+            ListBackupsResponse.prototype.directory = "";
+
+            /**
+             * ListBackupsResponse files.
+             * @member {Array.<mokv.v1.IBackupFile>} files
+             * @memberof mokv.v1.ListBackupsResponse
+             * @instance
+             */
+            ListBackupsResponse.prototype.files = $util.emptyArray;
+
+            /**
+             * ListBackupsResponse omitted.
+             * @member {number} omitted
+             * @memberof mokv.v1.ListBackupsResponse
+             * @instance
+             */
+            ListBackupsResponse.prototype.omitted = 0;
+
+            /**
+             * Creates a new ListBackupsResponse instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.ListBackupsResponse
+             * @static
+             * @param {mokv.v1.IListBackupsResponse=} [properties] Properties to set
+             * @returns {mokv.v1.ListBackupsResponse} ListBackupsResponse instance
+             */
+            ListBackupsResponse.create = function(properties) {
+                return new ListBackupsResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ListBackupsResponse message. Does not implicitly {@link mokv.v1.ListBackupsResponse.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.ListBackupsResponse
+             * @static
+             * @param {mokv.v1.IListBackupsResponse} message ListBackupsResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListBackupsResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.directory != null && $Object.hasOwnProperty.call(message, "directory"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.directory);
+                if (message.files != null && message.files.length)
+                    for (let i = 0; i < message.files.length; ++i)
+                        $root.mokv.v1.BackupFile.encode(message.files[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.omitted != null && $Object.hasOwnProperty.call(message, "omitted"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.omitted);
+                return writer;
+            };
+
+            /**
+             * Decodes a ListBackupsResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.ListBackupsResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.ListBackupsResponse} ListBackupsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListBackupsResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.ListBackupsResponse();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.directory = reader.stringVerify();
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.files && message.files.length))
+                                message.files = [];
+                            message.files.push($root.mokv.v1.BackupFile.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.omitted = reader.uint64();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ListBackupsResponse;
+        })();
+
+        v1.BackupFile = (function() {
+
+            /**
+             * Properties of a BackupFile.
+             * @memberof mokv.v1
+             * @interface IBackupFile
+             * @property {string|null} [path] BackupFile path
+             * @property {string|null} [savedBy] BackupFile savedBy
+             * @property {string|null} [clusterId] BackupFile clusterId
+             * @property {boolean|null} [isOtherCluster] BackupFile isOtherCluster
+             * @property {number|null} [timeMs] BackupFile timeMs
+             * @property {number|null} [bytes] BackupFile bytes
+             * @property {number|null} [revision] BackupFile revision
+             */
+
+            /**
+             * Constructs a new BackupFile.
+             * @memberof mokv.v1
+             * @classdesc Represents a BackupFile.
+             * @constructor
+             * @param {mokv.v1.IBackupFile=} [properties] Properties to set
+             */
+            const BackupFile = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * BackupFile path.
+             * @member {string} path
+             * @memberof mokv.v1.BackupFile
+             * @instance
+             */
+            BackupFile.prototype.path = "";
+
+            /**
+             * BackupFile savedBy.
+             * @member {string} savedBy
+             * @memberof mokv.v1.BackupFile
+             * @instance
+             */
+            BackupFile.prototype.savedBy = "";
+
+            /**
+             * BackupFile clusterId.
+             * @member {string} clusterId
+             * @memberof mokv.v1.BackupFile
+             * @instance
+             */
+            BackupFile.prototype.clusterId = "";
+
+            /**
+             * BackupFile isOtherCluster.
+             * @member {boolean} isOtherCluster
+             * @memberof mokv.v1.BackupFile
+             * @instance
+             */
+            BackupFile.prototype.isOtherCluster = false;
+
+            /**
+             * BackupFile timeMs.
+             * @member {number} timeMs
+             * @memberof mokv.v1.BackupFile
+             * @instance
+             */
+            BackupFile.prototype.timeMs = 0;
+
+            /**
+             * BackupFile bytes.
+             * @member {number} bytes
+             * @memberof mokv.v1.BackupFile
+             * @instance
+             */
+            BackupFile.prototype.bytes = 0;
+
+            /**
+             * BackupFile revision.
+             * @member {number|null|undefined} revision
+             * @memberof mokv.v1.BackupFile
+             * @instance
+             */
+            BackupFile.prototype.revision = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(BackupFile.prototype, "_revision", {
+                get: $util.oneOfGetter($oneOfFields = ["revision"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Creates a new BackupFile instance using the specified properties.
+             * @function create
+             * @memberof mokv.v1.BackupFile
+             * @static
+             * @param {mokv.v1.IBackupFile=} [properties] Properties to set
+             * @returns {mokv.v1.BackupFile} BackupFile instance
+             */
+            BackupFile.create = function(properties) {
+                return new BackupFile(properties);
+            };
+
+            /**
+             * Encodes the specified BackupFile message. Does not implicitly {@link mokv.v1.BackupFile.verify|verify} messages.
+             * @function encode
+             * @memberof mokv.v1.BackupFile
+             * @static
+             * @param {mokv.v1.IBackupFile} message BackupFile message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BackupFile.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.path != null && $Object.hasOwnProperty.call(message, "path"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.path);
+                if (message.savedBy != null && $Object.hasOwnProperty.call(message, "savedBy"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.savedBy);
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId"))
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.clusterId);
+                if (message.isOtherCluster != null && $Object.hasOwnProperty.call(message, "isOtherCluster"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isOtherCluster);
+                if (message.timeMs != null && $Object.hasOwnProperty.call(message, "timeMs"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.timeMs);
+                if (message.bytes != null && $Object.hasOwnProperty.call(message, "bytes"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.bytes);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.revision);
+                return writer;
+            };
+
+            /**
+             * Decodes a BackupFile message from the specified reader or buffer.
+             * @function decode
+             * @memberof mokv.v1.BackupFile
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {mokv.v1.BackupFile} BackupFile
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BackupFile.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.mokv.v1.BackupFile();
+                while (reader.pos < end) {
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.path = reader.stringVerify();
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.savedBy = reader.stringVerify();
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.clusterId = reader.stringVerify();
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            message.isOtherCluster = reader.bool();
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.timeMs = reader.uint64();
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.bytes = reader.uint64();
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            message.revision = reader.uint64();
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BackupFile;
+        })();
+
         v1.DismissBackupsRequest = (function() {
 
             /**

@@ -258,6 +258,11 @@ export class ClusterClient {
     return this.#calls.unary(clusterService.nodeInfo, { logLines }, callKinds.query, options);
   }
 
+  /** Lists the scheduled backups in one node's backup-dir. */
+  listBackups(options: NodeCallOptions = {}): Promise<mokv.v1.ListBackupsResponse> {
+    return this.#calls.unary(clusterService.listBackups, {}, callKinds.query, options);
+  }
+
   /** Checks with the leader whether the given nodes can be stopped without losing quorum. */
   okToStop(
     nodeIds: readonly string[],

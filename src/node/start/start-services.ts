@@ -1,8 +1,8 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { unixTimeMs } from '../../shared/time/unix-time.ts';
 import { noTrust, type Trust } from '../kv/trust.ts';
+import { backupRpcs } from '../maintenance/backup/backup-rpcs.ts';
 import type { Backups } from '../maintenance/backup/backups.ts';
-import { dismissBackupsRpc } from '../maintenance/backup/coverage-recorder.ts';
 import { invitationRpcs } from '../membership/invitations/invitation-rpcs.ts';
 import { readMemberFiles } from '../membership/invitations/member-files.ts';
 import { credentialMetrics } from '../observability/credential-metrics.ts';
@@ -133,7 +133,7 @@ export async function startServices(
         usage,
         coverage,
       }),
-      dismissBackupsRpc(coverage),
+      ...backupRpcs(coverage, options.backups),
       ...observationRpcs({
         ...options,
         ...access,

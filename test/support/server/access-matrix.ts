@@ -74,6 +74,7 @@ const clusterViews = [
   ['hash', [clusterService.hash, {}]],
   ['raft log', [clusterService.raftLog, {}]],
   ['node info', [clusterService.nodeInfo, {}]],
+  ['list backups', [clusterService.listBackups, {}]],
   ['ok to stop', [clusterService.okToStop, { nodeIds: ['n1'] }]],
 ] as const;
 const whoAmI = [accessService.whoAmI, {}] as const;

@@ -54,7 +54,7 @@ export abstract class CannedServices {
         'removeMember',
       ]),
       ...this.#record(clusterService, ['stepDown', 'hash', 'raftLog', 'nodeInfo', 'okToStop']),
-      ...this.#record(clusterService, ['compact', 'reload', 'setLogLevel', 'drain']),
+      ...this.#record(clusterService, ['compact', 'reload', 'setLogLevel', 'drain', 'listBackups']),
       stream(clusterService.events, () => this.clusterEvents),
       stream(clusterService.saveSnapshot, () => this.snapshot),
       this.#restoreSnapshot(),

@@ -5,10 +5,8 @@ import { join } from 'node:path';
 import { Client, type ClientOptions, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { Registry } from 'prom-client';
 import type { Method } from '../../../src/api/services.ts';
-import {
-  CoverageRecorder,
-  dismissBackupsRpc,
-} from '../../../src/node/maintenance/backup/coverage-recorder.ts';
+import { backupRpcs } from '../../../src/node/maintenance/backup/backup-rpcs.ts';
+import { CoverageRecorder } from '../../../src/node/maintenance/backup/coverage-recorder.ts';
 import { Alarms } from '../../../src/node/observability/alarms.ts';
 import { Journal } from '../../../src/node/observability/journal.ts';
 import { Statistics } from '../../../src/node/observability/operation-statistics.ts';
@@ -192,7 +190,7 @@ export class TestServer {
         auditFailure: () => undefined,
         auditedPrefixes: () => undefined,
       }),
-      dismissBackupsRpc(new CoverageRecorder(node, { knownMembers: [] }, writer)),
+      ...backupRpcs(new CoverageRecorder(node, { knownMembers: [] }, writer)),
       ...observationRpcs({ ...operators, authorization: this.users }),
       clientsRpc({ node, activity: this.activity, authorization: this.users }),
       ...administrationRpcs(this.administration),

@@ -98,6 +98,34 @@ describe.concurrent('three nodes with one configuration', () => {
     expect((await run('check')).stdout).not.toContain('backup');
   });
 
+  it('replace a backup that is lost with its node, and list the rest without a quorum', async (context) => {
+    const { expect } = context;
+    const { nodes } = await createFounders(context, (home, name) => [
+      ...['--backup-dir', join(home, `${name}-backups`), '--backup-every', '24d'],
+    ]);
+    for (const node of nodes) node.spawn();
+    await mustRun(nodes[0], ['wait', '--nodes', '3', '--timeout', '60s']);
+    const list = async (node: NodeProcess) => {
+      const { code, stdout } = await node.run(['snapshot', 'list', '-j', '--insecure']);
+      return { code, ...JSON.parse(stdout) };
+    };
+    const saverOf = async (asked: NodeProcess) => {
+      const { node } = await until('a backup', async () => (await list(asked)).backups[0]);
+      return nodes[names.indexOf(node)] as NodeProcess;
+    };
+    const first = await saverOf(nodes[0]);
+    await first.end('SIGKILL');
+    const survivors = nodes.filter((node) => node !== first);
+    const second = await saverOf(survivors[0] as NodeProcess);
+    await survivors.find((node) => node !== second)?.end('SIGKILL');
+    const { code, backups, failed } = await list(second);
+    expect([code, failed.length]).toEqual([6, 2]);
+    const inspected = JSON.parse(
+      await mustRun(second, ['snapshot', 'inspect', backups[0].path, '-j']),
+    );
+    expect(backups).toMatchObject([{ rev: inspected.rev, file_bytes: inspected.file_bytes }]);
+  });
+
   it('form one cluster from a backup restored on the first node', async (context) => {
     const { expect } = context;
     const { home, nodes } = await createFounders(context, () => []);

@@ -1,9 +1,12 @@
 import { isUtf8 } from 'node:buffer';
+import { basename } from 'node:path';
 import type { mokv } from '../../../api/gen/messages.js';
 import { readSnapshot } from '../../../api/snapshot-file.ts';
+import { backupNamePattern } from '../../../api/snapshot-head.ts';
 import type { Item } from '../../../client/kv-api.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, wrapError } from '../../../shared/failures.ts';
+import { isMissingFile } from '../../../shared/files/file-error.ts';
 import { bufferOf } from '../../../shared/keys/byte-string.ts';
 import { typeInStamp, typeNameOf } from '../../../shared/keys/value-type.ts';
 import type { Backup } from '../../../trees/revert/from-backup.ts';
@@ -35,10 +38,19 @@ export async function readBackup(
   try {
     return { ...(await readSnapshot(openInput(run, file), progress.add, onKey)), items };
   } catch (error) {
-    throw hasCode(error, 'CORRUPT') ? wrapError(error, { code: 'UNHEALTHY' }) : error;
+    throw toBackupError(error, file);
   } finally {
     progress.end();
   }
+}
+
+/** Maps CORRUPT to UNHEALTHY, because here a corrupt file is a failed check, and explains a missing scheduled backup. */
+export function toBackupError(error: unknown, path: string): unknown {
+  if (hasCode(error, 'CORRUPT')) return wrapError(error, { code: 'UNHEALTHY' });
+  if (!isMissingFile(error) || !backupNamePattern.test(basename(path))) return error;
+  return wrapError(error, {
+    hint: "this command reads local files; copy the backup from the node that 'mokv snapshot list' shows, or run the command there",
+  });
 }
 
 /** Copies the bytes, which would otherwise keep their whole chunk of the file in memory. */

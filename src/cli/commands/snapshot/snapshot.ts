@@ -8,7 +8,6 @@ import {
 import { encodeOrigin } from '../../../api/snapshot-head.ts';
 import { runWithRestarts } from '../../../client/run-with-restarts.ts';
 import { MokvError } from '../../../shared/errors.ts';
-import { hasCode, wrapError } from '../../../shared/failures.ts';
 import { isStream } from '../../../shared/files/stream-file.ts';
 import { count, formatBytes, listSome } from '../../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
@@ -29,6 +28,8 @@ import { createProgress } from '../../framework/output/progress.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
 import { checkSafety } from '../../framework/safety.ts';
 import { allowEmptyFlag, checkEmptyRestore } from '../shared/empty-restore.ts';
+import { toBackupError } from '../shared/read-backup.ts';
+import { listCommand } from './list-backups.ts';
 import {
   replaceFileFlag,
   savedSnapshotSchema,
@@ -57,6 +58,7 @@ export const command: GroupDeclaration = {
   examples: [
     'mokv snapshot save backup.snap && mokv snapshot verify backup.snap',
     'mokv snapshot save - | gzip > backup.snap.gz',
+    'mokv snapshot list',
     'mokv snapshot restore backup.snap --dry-run',
   ],
   subcommands: {
@@ -70,6 +72,7 @@ export const command: GroupDeclaration = {
       schema: savedSnapshotSchema,
       action: saveSnapshot,
     }),
+    list: listCommand,
     verify: defineCommand({
       sentence: "Verify a snapshot file's digest, records and key count offline.",
       examples: [
@@ -321,7 +324,7 @@ export function usersSchema(z: SchemaParts['z'], when: string) {
   return { users: number(), roles: number() };
 }
 
-/** Reads and verifies a snapshot file. Maps CORRUPT to UNHEALTHY, because here a corrupt file is a failed check. */
+/** Reads and verifies a snapshot file. Throws UNHEALTHY if it is corrupt. */
 export async function verifySnapshotFile(
   run: LocalRun,
   path: string,
@@ -331,7 +334,7 @@ export async function verifySnapshotFile(
   try {
     return await readSnapshotFile(path, (bytes) => progress.add(bytes), name);
   } catch (error) {
-    throw hasCode(error, 'CORRUPT') ? wrapError(error, { code: 'UNHEALTHY' }) : error;
+    throw toBackupError(error, path);
   } finally {
     progress.end();
   }

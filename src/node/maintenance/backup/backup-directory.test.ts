@@ -1,10 +1,14 @@
-import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { execFileSync } from 'node:child_process';
+import { copyFile, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { releasedSamples } from '../../../../test/support/processes/released-build.ts';
 import { readSnapshotFile } from '../../../api/snapshot-file.ts';
 import { drainKeys } from '../../kv/snapshot/snapshot-writer.ts';
 import { Store } from '../../kv/store.ts';
+import { onSpareThread } from '../../runtime/spare-threads.ts';
 import { snapshotParts } from '../../server/administration/save-snapshot.ts';
 import { DiskReserve } from '../../storage/disk-reserve.ts';
 import { BackupDirectory } from './backup-directory.ts';
@@ -95,6 +99,63 @@ it('removes the partial files of the named nodes of its own cluster', async () =
   await directory.removePartial((node) => node === 'n1');
   expect((await readdir(dir)).sort()).toEqual(kept);
 });
+
+it("describes this cluster's backups and then the others, skipping whatever is not a backup", async () => {
+  const view = { ...new Store().view(), revision: 7 };
+  const { file, bytes } = await directory.save(origin, snapshotParts(view, source), never);
+  const released = join(dir, 'mokv-c0-20270101T000000Z-1-n1.snap');
+  await copyFile(join(releasedSamples, '81bf489', 'backup.mokv'), released);
+  await create(['mokv-c1-20260103T000000Z-13-n2.snap', 'mokv-c1-20260104T000000Z-14-n2.snap.part']);
+  await symlink('gone', join(dir, 'mokv-c1-20260105T000000Z-15-n2.snap'));
+  execFileSync('mkfifo', [join(dir, 'mokv-c1-20260106T000000Z-16-n2.snap')]);
+  const own = { clusterId: 'c1', isOtherCluster: false };
+  const { revision } = (await readSnapshotFile(released)).origin;
+  expect((await directory.describe()).files).toEqual([
+    {
+      ...own,
+      path: expect.stringContaining('-13-'),
+      savedBy: 'n2',
+      timeMs: Date.UTC(2026, 0, 3),
+      bytes: 0,
+    },
+    { ...own, path: file, savedBy: origin.node, timeMs: origin.timeMs - 6, bytes, revision: 7 },
+    expect.objectContaining({ path: released, clusterId: 'c0', isOtherCluster: true, revision }),
+  ]);
+});
+
+it('describes only the newest 1,000 backups', async () => {
+  await create(
+    Array.from({ length: 1002 }, (_, at) => `mokv-c1-${2000 + at}0101T000000Z-1-n1.snap`),
+  );
+  const { files, omitted } = await directory.describe();
+  expect([files?.length, files?.at(-1)?.timeMs, omitted]).toEqual([1000, Date.UTC(2002, 0), 2]);
+});
+
+it('blocks only one thread while it hangs', async () => {
+  const { promise, resolve } = Promise.withResolvers<void>();
+  const hung = [directory.run(() => promise), directory.run(() => promise)];
+  await setImmediate();
+  expect(await onSpareThread(async () => 'free')).toBe('free');
+  resolve();
+  await Promise.all(hung);
+});
+
+it.each([true, false])(
+  'keeps what the settings promise while nodes alternate (shared: %s)',
+  async (isShared) => {
+    const names = Array.from({ length: 15 }, (_, at) => {
+      return `mokv-c1-2026010${1 + Math.floor(at / 3)}T0${at % 3}0000Z-${at}-n${at % 2}.snap`;
+    });
+    for (const [at, name] of names.entries()) {
+      const path = join(dir, isShared ? 'all' : `${at % 2}`);
+      await mkdir(path, { recursive: true });
+      await writeFile(join(path, name), '');
+      await new BackupDirectory(path, 'c1', new DiskReserve()).rotate(join(path, name), 2, 3);
+    }
+    const kept = (await readdir(dir, { recursive: true })).map((path) => basename(path));
+    expect(kept).toEqual(expect.arrayContaining([6, 9, 12, 13, 14].map((at) => names[at])));
+  },
+);
 
 async function create(names: readonly string[]): Promise<void> {
   for (const name of names) await writeFile(join(dir, name), '');

@@ -1,17 +1,25 @@
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { mokv } from '../../../api/gen/messages.js';
 import {
   encodeSnapshotFile,
+  readHead,
   readSnapshotFile,
   type SnapshotParts,
   writeSnapshotFile,
 } from '../../../api/snapshot-file.ts';
-import { rethrowFileError } from '../../../shared/files/file-error.ts';
+import { backupNamePattern } from '../../../api/snapshot-head.ts';
+import { serialQueue } from '../../../shared/async/serial-queue.ts';
+import { isMissingFile, rethrowFileError } from '../../../shared/files/file-error.ts';
 import { onSpareThread } from '../../runtime/spare-threads.ts';
 import type { DiskReserve } from '../../storage/disk-reserve.ts';
 
-/** Matches backup file names: mokv-SERIES-TIME-INDEX-NODE.snap, with a .part suffix until the file is verified. */
-const namePattern = /^mokv-([0-9a-z]+)-(\d{8})T\d{6}Z-(\d+)-(.+)\.snap(\.part)?$/;
+const limits = {
+  /** The most files in a listing. Each costs a file read, and about 200 bytes of the response. */
+  listedMax: 1000,
+} as const;
+
+const enqueue = serialQueue();
 
 export interface BackupOrigin {
   readonly node: string;
@@ -23,8 +31,9 @@ export interface BackupOrigin {
 
 interface BackupFile {
   readonly name: string;
-  /** The UTC date, as YYYYMMDD. */
-  readonly day: string;
+  readonly series: string;
+  /** UTC, as YYYYMMDDTHHMMSSZ. */
+  readonly time: string;
   readonly index: number;
   readonly node: string;
   readonly isPartial: boolean;
@@ -45,8 +54,13 @@ export class BackupDirectory {
     this.#reserve = reserve;
   }
 
+  /** Runs I/O on the directory, one operation at a time, so that a hung directory blocks only one thread. */
+  run<Result>(work: () => Promise<Result>): Promise<Result> {
+    return enqueue(() => onSpareThread(work), this.#path);
+  }
+
   async create(): Promise<void> {
-    await onSpareThread(() => mkdir(this.#path, { recursive: true, mode: 0o700 }));
+    await this.run(() => mkdir(this.#path, { recursive: true, mode: 0o700 }));
   }
 
   /**
@@ -64,10 +78,10 @@ export class BackupDirectory {
     const verify = (part: string) => readSnapshotFile(part, checkAborted);
     const pieces = this.#withSpaceCheck(encodeSnapshotFile(parts, checkAborted));
     // A directory that already has backups keeps getting them, and the `readable-files` alarm reports it.
-    const names = await onSpareThread(() => readdir(this.#path)).catch(() => []);
-    const mayBeReadable = names.some((name) => namePattern.test(name));
+    const names = await this.run(() => readdir(this.#path)).catch(() => []);
+    const mayBeReadable = names.some((name) => backupNamePattern.test(name));
     const write = () => writeSnapshotFile(file, pieces, { verify, suffix: '.part', mayBeReadable });
-    return { file, bytes: await onSpareThread(write) };
+    return { file, bytes: await this.run(write) };
   }
 
   /**
@@ -78,7 +92,7 @@ export class BackupDirectory {
     const newestFirst = (await this.#list())
       .filter(({ isPartial }) => !isPartial)
       .sort((a, b) => b.index - a.index || (a.name < b.name ? 1 : -1));
-    const days = [...Map.groupBy(newestFirst, ({ day }) => day).values()];
+    const days = [...Map.groupBy(newestFirst, ({ time }) => time.slice(0, 8)).values()];
     const daily = new Set(days.slice(0, keepDaily).map((ofDay) => ofDay.at(-1)));
     const others = newestFirst.filter(({ name }) => join(this.#path, name) !== file);
     await this.#remove(others.slice(keep - 1).filter((one) => !daily.has(one)));
@@ -90,6 +104,26 @@ export class BackupDirectory {
     await this.#remove(found.filter(({ isPartial, node }) => isPartial && matchesNode(node)));
   }
 
+  /** Lists the finished backups of all clusters: first this cluster's, and then newest first. */
+  async describe(): Promise<mokv.v1.IListBackupsResponse> {
+    const isOther = ({ series }: BackupFile): number => Number(series !== this.#series);
+    const found = (await this.#listAll())
+      .filter(({ isPartial }) => !isPartial)
+      .sort((a, b) => isOther(a) - isOther(b) || (a.time < b.time ? 1 : -1));
+    const files: mokv.v1.IBackupFile[] = [];
+    for (const { name, series, time, node } of found.slice(0, limits.listedMax)) {
+      const path = join(this.#path, name);
+      const facts = await this.run(() => inspect(path));
+      const timeMs = Math.max(
+        Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:')) || 0,
+        0,
+      );
+      const origin = { savedBy: node, clusterId: series, isOtherCluster: series !== this.#series };
+      if (facts) files.push({ path, timeMs, ...origin, ...facts });
+    }
+    return { directory: this.#path, files, omitted: Math.max(found.length - limits.listedMax, 0) };
+  }
+
   async *#withSpaceCheck(pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const piece of pieces) {
       await this.#reserve.check(this.#path, piece.length);
@@ -98,13 +132,17 @@ export class BackupDirectory {
   }
 
   async #list(): Promise<BackupFile[]> {
-    const names = await onSpareThread(() => readdir(this.#path)).catch(
+    return (await this.#listAll()).filter(({ series }) => series === this.#series);
+  }
+
+  async #listAll(): Promise<BackupFile[]> {
+    const names = await this.run(() => readdir(this.#path)).catch(
       rethrowFileError('read', this.#path),
     );
     return names.flatMap((name) => {
-      const [, series, day = '', index, node = '', part] = namePattern.exec(name) ?? [];
-      if (series !== this.#series) return [];
-      return [{ name, day, index: Number(index), node, isPartial: part !== undefined }];
+      const [, series, time = '', index, node = '', part] = backupNamePattern.exec(name) ?? [];
+      if (series === undefined) return [];
+      return [{ name, series, time, index: Number(index), node, isPartial: part !== undefined }];
     });
   }
 
@@ -112,7 +150,21 @@ export class BackupDirectory {
     for (const { name } of files) {
       const path = join(this.#path, name);
       // In a shared directory, another node may already have removed the file.
-      await onSpareThread(() => rm(path, { force: true })).catch(rethrowFileError('remove', path));
+      await this.run(() => rm(path, { force: true })).catch(rethrowFileError('remove', path));
     }
   }
+}
+
+/** Returns undefined if the path is not a regular file, or has just been rotated. Omits the facts that it cannot read. */
+async function inspect(path: string): Promise<mokv.v1.IBackupFile | undefined> {
+  const facts: mokv.v1.IBackupFile = {};
+  try {
+    const stats = await stat(path).catch(rethrowFileError('read', path));
+    if (!stats.isFile()) return undefined;
+    facts.bytes = stats.size;
+    facts.revision = (await readHead(path)).origin.revision;
+  } catch (error) {
+    if (isMissingFile(error)) return undefined;
+  }
+  return facts;
 }

@@ -13,7 +13,6 @@ import { reportReadableFiles } from '../../observability/file-alarms.ts';
 import type { Journal } from '../../observability/journal.ts';
 import { Interval } from '../../runtime/interval.ts';
 import type { Logger } from '../../runtime/logger.ts';
-import { onSpareThread } from '../../runtime/spare-threads.ts';
 import { internal } from '../../server/actor.ts';
 import { snapshotParts } from '../../server/administration/save-snapshot.ts';
 import { BackupData } from '../../server/backup-data.ts';
@@ -89,6 +88,7 @@ export class Backups {
   /** Allows one operation at a time, because each call to a hung backup directory blocks a thread pool thread. */
   #isBusy = false;
   #isSaving = false;
+  #listing: Promise<mokv.v1.IListBackupsResponse> | undefined;
 
   constructor(options: BackupsOptions) {
     const { record, node } = options;
@@ -111,6 +111,16 @@ export class Backups {
       failure: failure?.reason ?? '',
       failingNodes: this.#others.filter(({ failedMs }) => failedMs > 0).map(({ node }) => node),
     };
+  }
+
+  /** Concurrent calls share one listing, so that they do not pile up behind a hung directory. */
+  list(): Promise<mokv.v1.IListBackupsResponse> {
+    this.#listing ??= this.#directory()
+      .describe()
+      .finally(() => {
+        this.#listing = undefined;
+      });
+    return this.#listing;
   }
 
   start(pool: BackupPool): void {
@@ -250,7 +260,7 @@ export class Backups {
       const { file, bytes } = await this.#withTimeout(async (signal) => {
         saving = directory
           .removePartial((name) => name === node.id)
-          .then(() => onSpareThread(() => reportReadableFiles(alarms, settings.directory)))
+          .then(() => directory.run(() => reportReadableFiles(alarms, settings.directory)))
           .then(() => directory.save(origin, snapshotParts(view, source, data), signal));
         return (await race(saving, signal)) ?? Promise.reject(signal.reason);
       });

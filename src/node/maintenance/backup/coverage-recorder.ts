@@ -1,5 +1,4 @@
 import { isDeepStrictEqual } from 'node:util';
-import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
 import type { Member } from '../../gossip/core/output.ts';
 import { gossipTags } from '../../gossip/tags.ts';
@@ -9,7 +8,6 @@ import type { Caller } from '../../server/access/caller.ts';
 import { internal } from '../../server/actor.ts';
 import type { AccessWriter } from '../../server/administration/access-writer.ts';
 import { isLeader } from '../../server/grpc/leader-calls.ts';
-import { type Rpc, unary } from '../../server/grpc/rpc.ts';
 import type { LocalNode } from '../../server/local-node.ts';
 import {
   dismissCoverage,
@@ -76,17 +74,4 @@ export class CoverageRecorder {
     if (backups === undefined || clusterVersion < clusterVersions.sharedState) return undefined;
     return isDeepStrictEqual(backups, subjects.trust.backups) ? undefined : { backups };
   }
-}
-
-export function dismissBackupsRpc(recorder: CoverageRecorder): Rpc {
-  return unary({
-    method: clusterService.dismissBackups,
-    onLeader: true,
-    requires: { type: 'cluster', actions: ['admin'] },
-    audit: { type: 'admin' },
-    handle: async (_, { caller }) => {
-      await recorder.dismiss(caller);
-      return {};
-    },
-  });
 }
