@@ -27,15 +27,15 @@ it('describes a gossip key operation that a client made up', () => {
 });
 
 it.each([
-  ['/mokv.v1.Cluster/Status', 'permission to observe the cluster'],
-  ['/api.KV/Get', 'permission to read keys'],
-  ['/etcdserverpb.KV/Put', 'permission to write keys'],
-  ['/etcdserverpb.Watch/Watch', 'permission to watch keys'],
-  ['/mokv.v1.KV/SetGuard', 'a request (set guard)'],
+  ['/mokv.v1.Cluster/Status', 'may not observe the cluster'],
+  ['/api.KV/Get', 'may not read keys'],
+  ['/etcdserverpb.KV/Put', 'may not write keys'],
+  ['/etcdserverpb.Watch/Watch', 'may not watch keys'],
+  ['/mokv.v1.KV/SetGuard', 'was denied a request (set guard)'],
 ])('describes a denied %s without its RPC name', (method, shown) => {
   const wire = encodeEvent({ code: 'call-denied', user: 'ann', method, peer: 'h:1' });
   expect(wire.text).toBe(`user "ann" was denied ${method}`);
-  expect(formatEvent(wire)).toBe(`user "ann" was denied ${shown}`);
+  expect(formatEvent(wire)).toBe(`user "ann" ${shown}`);
 });
 
 it.each([

@@ -64,7 +64,7 @@ function reword(event: CatalogEvent): string | undefined {
     case 'self-removed':
       return `${event.peer} reports that this node was removed from the cluster: stop the node, or re-add it with 'mokv member add'`;
     case 'call-denied':
-      return `user "${event.user}" was denied ${formatDenied(event.method)}`;
+      return `user "${event.user}" ${formatDenied(event.method)}`;
     case 'audit-failed':
       return `cannot write audit records: ${event.message}`;
     case 'audit-resumed':
@@ -84,11 +84,11 @@ const deniedActions: readonly (readonly [method: RegExp, action: string])[] = [
   [/\/(Status|Members|Events|Stats|Clients|RaftLog|NodeInfo)$/, 'observe the cluster'],
 ];
 
-/** For example "permission to read keys", or "a request (remove member)". */
+/** For example "may not read keys", or "was denied a request (remove member)". */
 function formatDenied(method: string): string {
   const [, action] = deniedActions.find(([pattern]) => pattern.test(method)) ?? [];
   const words = methodName({ method }).replace(/(?<=[a-z])(?=[A-Z])/g, ' ');
-  return action ? `permission to ${action}` : `a request (${words.toLowerCase()})`;
+  return action ? `may not ${action}` : `was denied a request (${words.toLowerCase()})`;
 }
 
 /** For example "root created user bob (password: set, from 10.0.0.7:50112)". */

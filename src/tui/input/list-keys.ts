@@ -11,6 +11,7 @@ import { listPageSize } from '../screen/layout.ts';
 import { showNotice } from '../state/actions.ts';
 import { nodeChanges } from '../state/changes.ts';
 import { buildList, selectedEntry, selectedIdOf } from '../state/lists.ts';
+import { isViewDenied } from '../state/permissions.ts';
 import { keysQuery, openChange, shownTimeline, showsValues } from '../state/selectors.ts';
 import { type DashboardState, views } from '../state/state.ts';
 import { formatEntry } from '../timeline/entry-text.ts';
@@ -150,11 +151,13 @@ function eventActions(state: DashboardState, id: string): readonly KeyAction[] {
 }
 
 /**
- * Opens the filter prompt. From the Nodes and Load views, switches to the Keys view first, because the node list is too
+ * Opens the filter prompt. From the Nodes and Load views, switches to the main list first, because the node list is too
  * short to need a filter.
  */
-function filterActions({ ui }: DashboardState): readonly KeyAction[] {
-  const view = ui.view === 'nodes' || ui.view === 'load' ? 'keys' : ui.view;
+function filterActions(state: DashboardState): readonly KeyAction[] {
+  const { ui } = state;
+  const main = isViewDenied(state, 'keys') ? 'events' : 'keys';
+  const view = ui.view === 'nodes' || ui.view === 'load' ? main : ui.view;
   const before = ui.lists[view].filter;
   return [
     { type: 'viewChosen', view },

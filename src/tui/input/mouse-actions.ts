@@ -73,10 +73,9 @@ function clickedTab(
   pane: PlacedPane | undefined,
   { column, row }: MouseEvent,
 ): View | undefined {
-  const props = { view: state.ui.view, columns: state.ui.size.columns };
-  if (computeBands(state).tabs > 0) return row === 1 ? tabAt(props, column) : undefined;
+  if (computeBands(state).tabs > 0) return row === 1 ? tabAt(state, column) : undefined;
   const isInBorder = pane?.kind === 'console' && row === pane.top + pane.area.height - 1;
-  return isInBorder ? tabAt(props, column - 1) : undefined;
+  return isInBorder ? tabAt(state, column - 1) : undefined;
 }
 
 /** A click selects a row, and opens it if it was already selected. */

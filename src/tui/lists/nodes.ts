@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import type { NodeResponses } from '../../client/administration/cluster-probe.ts';
+import type { Assessment } from '../../client/health/assess.ts';
 import type { ClusterView } from '../../client/health/cluster-view.ts';
 import type { MemberRecord } from '../../client/health/members.ts';
 import type { MemberState } from '../../shared/cluster/member-state.ts';
@@ -40,6 +41,10 @@ export interface NodeRow {
   readonly rtt: Rtt;
   readonly operationsPerSecond: number | undefined;
   readonly rssBytes: number | undefined;
+  /** The data directory's file system. Undefined if the node does not report it. */
+  readonly disk?:
+    | { readonly bytes: number; readonly freeBytes: number; readonly tone: Tone }
+    | undefined;
   readonly keys: number | undefined;
   readonly uptimeMs: number | undefined;
   readonly certificateExpiryMs: number | undefined;
@@ -67,7 +72,7 @@ type Rtt =
 
 export function toNodeRow(
   member: MemberRecord,
-  view: ClusterView,
+  view: Assessment,
   responses: NodeResponses | undefined,
   commitIndex: number,
 ): Omit<NodeRow, 'condition'> {
@@ -90,6 +95,7 @@ export function toNodeRow(
     rtt: rttOf(responses),
     operationsPerSecond: status?.operationsPerSecond,
     rssBytes: status?.rssBytes,
+    disk: status && diskOf(status, view),
     keys: status?.keys,
     uptimeMs: status?.uptimeMs,
     certificateExpiryMs: member.certificate_expiry_ms ?? (known?.certificateExpiryMs || undefined),
@@ -100,6 +106,15 @@ export function toNodeRow(
       member.problem ?? (responses?.attempt.type === 'failed' ? 'does not answer here' : undefined),
     state,
   };
+}
+
+function diskOf({ nodeId, diskBytes, diskFreeBytes }: Status, view: Assessment): NodeRow['disk'] {
+  const { severity } =
+    view.findings.find(
+      ({ code, subjects }) => /^disk-.*full$/.test(code) && subjects?.includes(nodeId),
+    ) ?? {};
+  const tone = severity === 'critical' ? 'bad' : severity ? 'warning' : 'normal';
+  return diskBytes ? { bytes: diskBytes, freeBytes: diskFreeBytes, tone } : undefined;
 }
 
 function findMembershipMismatch(member: MemberRecord, { pool }: ClusterView): NodeRow['ghost'] {
@@ -202,6 +217,10 @@ export function paneColumns({
     ...statColumns(cluster?.commitIndex ?? 0, nowMs + stepMs)
       .map((column) => (column.name === 'CONTACT' ? { ...column, hideOrder: 5 } : column))
       .map((column) => (column.wideOnly ? column : blankIfLost(column))),
+    blankIfLost({
+      ...numberColumn('DISK FREE', 13, ({ disk }) => disk?.freeBytes, formatSize),
+      tone: ({ disk }) => disk?.tone ?? 'normal',
+    }),
     { ...always, name: 'REMARK', flexible: { min: 40 }, text: (row) => remarkText(row, nowMs) },
   ];
 }
@@ -259,6 +278,7 @@ function blankIfLost(column: Column<NodeRow>): Column<NodeRow> {
 }
 
 function remarkText({ condition }: NodeRow, nowMs: number): string {
+  if (condition.type === 'refusing') return 'refuses this user';
   if (condition.type !== 'lost') return condition.remark;
   if (condition.heardAtMs === undefined) return 'not responding';
   const seconds = Math.max(Math.round((nowMs - condition.heardAtMs) / 1000), 1);

@@ -14,7 +14,7 @@ import { plain } from '../../terminal/styled-text.ts';
 import { widthOf } from '../../terminal/terminal-text.ts';
 import type { UiAction } from '../state/actions.ts';
 import { deleteFolder, deleteKey, nodeChanges } from '../state/changes.ts';
-import { type DashboardState, views } from '../state/state.ts';
+import { type DashboardState, views, withUi } from '../state/state.ts';
 import { reduce } from '../state/store.ts';
 import { screenText } from './dashboard.tsx';
 
@@ -114,12 +114,15 @@ describe('a frame', () => {
   });
 
   it('shows a permission error in the affected pane only', () => {
-    const message = 'batch may not list "*"';
-    const denied = arrive(inView(sized('80x24'), 'keys'), exampleNowMs, [
-      { type: 'failure', part: 'keys', failure: { type: 'denied', message } },
-    ]);
+    const message = 'batch may not list "cfg/*"';
+    const state = inView(sized('80x24'), 'keys');
+    const denied = arrive(
+      withUi(state, { keys: { ...state.ui.keys, prefix: 'cfg/' } }),
+      exampleNowMs,
+      [{ type: 'failure', part: 'keys', failure: { type: 'denied', message } }],
+    );
     const lines = textOf(denied);
-    expect(lines.some((line) => line.includes(`denied: ${message}`))).toBe(true);
+    expect(lines.some((line) => line.includes(message))).toBe(true);
     expect(lines.some((line) => line.includes('follower'))).toBe(true);
   });
 });

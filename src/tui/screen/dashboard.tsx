@@ -6,6 +6,7 @@ import { isRoutine } from '../lists/events.ts';
 import { hasConsoleFocus, shownTimeline } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 import { oneLine } from '../state/status-text.ts';
+import { formatEntry } from '../timeline/entry-text.ts';
 import { clientPaneProps } from './client-props.ts';
 import { Console } from './console.tsx';
 import { detailPaneProps } from './detail-text.ts';
@@ -48,7 +49,7 @@ export function Dashboard({
     <ThemeContext value={theme}>
       <Box flexDirection="column" width={width} height={height}>
         <Header {...headerProps(state)} />
-        {computeBands(state).tabs > 0 && <Tabs view={ui.view} columns={width} />}
+        {computeBands(state).tabs > 0 && <Tabs state={state} />}
         {paneBands(state).map((panes, at) => (
           <Box key={at}>
             {panes.map((pane) => (
@@ -74,7 +75,7 @@ export function screenText(state: DashboardState): string {
 }
 
 function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode {
-  const { view, size, console, detail, dialog, prompt } = state.ui;
+  const { console, detail, dialog, prompt } = state.ui;
   const bands = computeBands(state);
   switch (kind) {
     case 'help':
@@ -111,7 +112,7 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
           area={area}
           console={console}
           prompt={hasConsoleFocus(state) ? prompt : undefined}
-          foot={bands.tabs === 0 && <Tabs view={view} columns={size.columns} />}
+          foot={bands.tabs === 0 && <Tabs state={state} />}
         />
       );
     default:
@@ -129,10 +130,13 @@ function drawPane(state: DashboardState, { kind, area }: PlacedPane): ReactNode 
  */
 function nodesFooter(state: DashboardState, width: number): ReactNode {
   const { connection, cluster } = state;
+  const { nodes, findings } = computeBands(state);
   if (connection.type === 'stale' && cluster.latest !== undefined)
-    return <Row line={plain(` ${connection.reason} `, 'bad')} width={width} />;
+    return findings === 0 && <Row line={plain(` ${connection.reason} `, 'bad')} width={width} />;
   const isListed = paneBands(state).some((band) => band.some(({ kind }) => kind === 'events'));
-  if (isListed || computeBands(state).nodes === 0) return undefined;
+  if (isListed || nodes === 0) return undefined;
   const last = shownTimeline(state).find(({ events: [newest] }) => !(newest && isRoutine(newest)));
+  // The findings already report a failure that lasts.
+  if (last && findings > 0 && formatEntry(last).tone === 'bad') return undefined;
   return <LastEvent last={last} width={width} />;
 }

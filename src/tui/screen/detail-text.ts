@@ -66,9 +66,9 @@ interface DetailText {
 export function detailText(state: DashboardState, detail: Detail): DetailText {
   const { width, height } = contentArea(detailArea(state));
   const { charset } = state.setup;
-  const { failure } = statusOf(state, detail);
+  const { failure, tone = 'bad' } = statusOf(state, detail);
   const lines = [
-    ...(failure === undefined ? [] : [plain(failure, 'bad')]),
+    ...(failure === undefined ? [] : [plain(failure, tone)]),
     ...(detail.type === 'node' ? nodeLines(state, detail.id, width) : keyLines(state, detail)),
   ];
   const { text = '', index = 0, isFollowed = false } = detail.search ?? {};

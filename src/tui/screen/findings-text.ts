@@ -1,10 +1,10 @@
-import { isProblem } from '../../client/health/assess.ts';
 import type { Finding } from '../../client/health/finding.ts';
 import { formatAge } from '../../shared/text/quantity.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { asReplSteps } from '../../terminal/shell-words.ts';
 import { type Line, plain } from '../../terminal/styled-text.ts';
 import { printable, wrapLine } from '../../terminal/terminal-text.ts';
+import { isViewDenied } from '../state/permissions.ts';
 import { refusalOf, shownAtMs, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
 
@@ -22,10 +22,14 @@ const fixedByRestart: readonly Finding['code'][] = ['no-leader', 'no-quorum', 'u
 function problemsOf(state: DashboardState): readonly Problem[] {
   const refusal = refusalOf(state);
   if (refusal) return [{ severity: 'critical', what: refusal.remark, fix: refusal.fix }];
-  const cluster = state.connection.type === 'live' ? shownCluster(state) : undefined;
+  const { connection } = state;
+  // Other users see this reason below the nodes.
+  if (connection.type === 'stale' && isViewDenied(state, 'nodes'))
+    return [{ severity: 'critical', what: connection.reason, fix: 'ask an administrator' }];
+  const cluster = connection.type === 'live' ? shownCluster(state) : undefined;
   const hasStoppedNode =
     state.setup.host === 'dev' && cluster?.nodes.some(({ condition }) => condition.type === 'lost');
-  return (cluster?.findings.filter(isProblem) ?? []).map((finding) =>
+  return (cluster?.findings.filter(({ severity }) => severity !== 'notice') ?? []).map((finding) =>
     hasStoppedNode && fixedByRestart.includes(finding.code)
       ? { ...finding, fix: devQuorumHint }
       : finding,
@@ -66,7 +70,7 @@ export function findingsPaneText(
   const more = shown < problems.length ? `${problems.length - shown} more` : 'more';
   return {
     title: 'Findings',
-    remarks: refusalOf(state) ? [] : [durationText(state)],
+    remarks: state.connection.type === 'stale' ? [] : [durationText(state)],
     lines: linesOf(shown).slice(0, height),
     tag: fitting < problems.length ? `${more}: run doctor in the console` : undefined,
   };
@@ -75,7 +79,7 @@ export function findingsPaneText(
 /** Formats how long the worst problem has lasted, which is a lower bound unless the dashboard saw it begin. */
 function durationText(state: DashboardState): string {
   const atMs = shownAtMs(state);
-  const { code, severity, subjects } = shownCluster(state)?.findings.find(isProblem) ?? {};
+  const { code, severity, subjects } = shownCluster(state)?.findings[0] ?? {};
   const past = state.recordings.filter((one) => one.atMs <= atMs);
   const before = past.findLastIndex(
     ({ findings }) =>

@@ -109,7 +109,7 @@ type Hints = readonly string[];
 const keyWrites: Hints = ['e edit', 'd delete', 'C copy', 'R rename', 'T ttl', 'i edit here'];
 
 const viewHints: Readonly<Record<View, Hints>> = {
-  nodes: ['Enter detail', 'x actions', '4 keys'],
+  nodes: ['Enter detail', 'x actions'],
   load: ['n node', 'z freeze'],
   events: ['/ filter', 'Enter detail'],
   keys: ['/ search', 'Enter open', 'Left back', 'w watch', 'f flat'],

@@ -4,8 +4,9 @@ import { count, formatRate } from '../../shared/text/quantity.ts';
 import { type Line, plain, type Tone, textOf } from '../../terminal/styled-text.ts';
 import { joinCells } from '../lists/table.ts';
 import { type LoadSummary, loadSummary } from '../state/load-summary.ts';
+import { isViewDenied } from '../state/permissions.ts';
 import { readOnlyReason, shownCluster } from '../state/selectors.ts';
-import { type DashboardState, type View, views, viewTitle } from '../state/state.ts';
+import { type DashboardState, type View, viewName, views } from '../state/state.ts';
 import { clusterLabel, fitSegments, segment, stateSegments } from '../state/status-text.ts';
 import { computeBands } from './layout.ts';
 import { Row } from './row.tsx';
@@ -46,7 +47,7 @@ export function headerProps(state: DashboardState): HeaderProps {
     ...(ui.size.columns >= 100 ? [segment('mokv', 'strong', 0)] : []),
     segment(clusterLabel(state), setup.isProduction ? 'bad' : 'strong', 0),
     ...stateSegments(state, 'brief').filter(({ text }) => !(hasFindings && text.startsWith('!'))),
-    ...(load === undefined || !isLive
+    ...(load === undefined || !isLive || isViewDenied(state, 'load')
       ? []
       : [
           segment(loadText(load), 'normal', 3.5),
@@ -90,31 +91,31 @@ function loadText({ all, keysWritten }: LoadSummary): string {
     : operations;
 }
 
-interface TabsProps {
-  readonly view: View;
-  readonly columns: number;
-}
-
 /** The tab bar, listing each view with its shortcut. */
-export function Tabs(props: TabsProps): ReactNode {
-  return <Row line={[...tabSpans(props), ...plain(' ')]} width={props.columns - 3} />;
+export function Tabs({ state }: { readonly state: DashboardState }): ReactNode {
+  return <Row line={[...tabSpans(state), ...plain(' ')]} width={state.ui.size.columns - 3} />;
 }
 
 /** Returns the view whose tab is at `column`, relative to the start of the tab bar. */
-export function tabAt(props: TabsProps, column: number): View | undefined {
-  const spans = tabSpans(props);
+export function tabAt(state: DashboardState, column: number): View | undefined {
+  const spans = tabSpans(state);
   return views.find((_, at) => column < textOf(spans.slice(0, at + 1)).length);
 }
 
-/** Returns one span per view. If space is short, the last tabs show only their number. */
-function tabSpans({ view: chosen, columns }: TabsProps): Line {
-  const width = columns - 3;
+/**
+ * Returns one span per view. If space is short, the last tabs show only their number. A view that the user may not open
+ * has no number.
+ */
+function tabSpans(state: DashboardState): Line {
+  const { view: chosen, size } = state.ui;
+  const width = size.columns - 3;
   const gap = width >= 90 ? '  ' : ' ';
   return views.flatMap((view, at) => {
     const isNamed = view === chosen || width >= 77 || at < (width - 28) / 6.5;
-    return plain(
-      `${at === 0 ? ' ' : gap}${isNamed ? viewTitle(view).replace(/[[\]]/g, '') : at + 1}`,
-      view === chosen ? 'focus' : 'dim',
-    );
+    const [named, short, tone] = isViewDenied(state, view)
+      ? ([`(${viewName(view)})`, '-', 'dim'] as const)
+      : ([`${at + 1} ${viewName(view)}`, at + 1, 'normal'] as const);
+    const text = `${at === 0 ? ' ' : gap}${isNamed ? named : short}`;
+    return plain(text, view === chosen ? 'focus' : tone);
   });
 }

@@ -1,6 +1,7 @@
 import { widthOf } from '../../terminal/terminal-text.ts';
 import { nameOf } from '../lists/keys.ts';
 import { keysPaneOf, shownEntries } from '../state/lists.ts';
+import { isViewDenied } from '../state/permissions.ts';
 import { lastCommand } from '../state/reduce-console.ts';
 import { hasConsoleFocus, keysQuery, shownCluster } from '../state/selectors.ts';
 import type { DashboardState } from '../state/state.ts';
@@ -59,6 +60,7 @@ export function computeBands(state: DashboardState): Bands {
 }
 
 function nodesHeight(state: DashboardState, available: number): number {
+  if (isViewDenied(state, 'nodes')) return 0;
   const count = shownCluster(state)?.nodes.length || 1;
   const height = Math.min(count + 3, Math.floor(available * 0.41));
   const left = available - height - limits.consoleRowsMin;

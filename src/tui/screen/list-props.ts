@@ -24,8 +24,8 @@ export function listPaneProps(state: DashboardState, view: ListView, area: Area)
   const list = buildList(state, view);
   const part = partOf(state, view);
   const hasData = (view === 'keys' ? shownPage(state) : state[part].latest) !== undefined;
-  const { failure, staleMs } = paneStatus(state, part, hasData);
-  const notes = notesOf(list, area, failure, emptyText(state, view, list));
+  const { staleMs, ...status } = paneStatus(state, part, hasData);
+  const notes = notesOf(list, area, status, emptyText(state, view, list));
   const { width, height } = contentArea(area);
   const showsHeader = list.ids.length > 0 && hasHeader(view, list, height - notes.length);
   const available = height - notes.length - Number(showsHeader);
@@ -78,9 +78,9 @@ interface SidePane extends PaneStatus {
 export function sidePaneProps(
   state: DashboardState,
   list: List,
-  { id, area, failure, staleMs, empty }: SidePane,
+  { id, area, staleMs, empty, ...status }: SidePane,
 ): Omit<ListPaneProps, 'title'> {
-  const notes = notesOf(list, area, failure, empty);
+  const notes = notesOf(list, area, status, empty);
   const { width, height: whole } = contentArea(area);
   const height = whole - notes.length;
   const from = clampScroll(wheelScrollOffset(state, id) ?? 0, list.ids.length, height - 1);
@@ -106,14 +106,14 @@ function logTimeRemark(state: DashboardState): string | false {
 function notesOf(
   { ids }: List,
   area: Area,
-  failure: string | undefined,
+  { failure, tone = 'bad' }: Omit<PaneStatus, 'staleMs'>,
   empty: string,
 ): readonly Line[] {
   const { width, height } = contentArea(area);
   if (failure === undefined && ids.length > 0) return [];
   return wrapLine(failure ?? empty, width)
     .slice(0, ids.length === 0 ? height : 2)
-    .map((text) => plain(text, failure ? 'bad' : 'dim'));
+    .map((text) => plain(text, failure ? tone : 'dim'));
 }
 
 /** Formats the cursor position. Long key lists are paginated, so the absolute position may be unknown. */

@@ -1,7 +1,7 @@
 import { Box, Text } from 'ink';
 import { type ReactNode, use } from 'react';
 import { formatAge, formatCount, formatRate, formatShare } from '../../shared/text/quantity.ts';
-import { plain, type Tone } from '../../terminal/styled-text.ts';
+import { type Line, plain, type Tone } from '../../terminal/styled-text.ts';
 import type { Charset } from '../../terminal/terminal-text.ts';
 import { type Column, numberColumn, textColumn } from '../lists/table.ts';
 import { type List, plainList } from '../state/lists.ts';
@@ -39,7 +39,8 @@ interface LoadPaneProps extends Pick<FrameProps, 'area' | 'hasFocus' | 'staleMs'
   /** The name of the node whose load is shown, or "all nodes". */
   readonly scope: string;
   /** The error to show when there is no summary. */
-  readonly failure: string | undefined;
+  /** Shown while there is no load to draw. */
+  readonly note: Line;
 }
 
 /**
@@ -59,7 +60,8 @@ export function loadPaneProps(
   const seconds =
     size === 'strip' ? cells : Math.min(cells * Math.ceil(known / cells), limits.seconds);
   const summary = loadSummary(state, loadNodeId, seconds);
-  const { failure, staleMs } = paneStatus(state, 'load');
+  const { staleMs } = paneStatus(state, 'load');
+  const { failure, tone = 'bad' } = paneStatus(state, state.load.failure ? 'load' : 'cluster');
   return {
     area,
     hasFocus: view === 'load' && hasViewFocus(state),
@@ -74,17 +76,16 @@ export function loadPaneProps(
       .filter(({ type, cause }) => type === 'leader' && cause)
       .map(({ timeMs }) => Math.floor(timeMs / 1000)),
     scope: loadNodeId ?? 'all nodes',
-    failure: failure ?? paneStatus(state, 'cluster').failure,
+    note: failure ? plain(failure, tone) : plain('loading', 'dim'),
   };
 }
 
 /** Shows rates and latencies per operation kind, with charts in the remaining space. */
-export function LoadPane({ summary, kinds, scope, failure, ...rest }: LoadPaneProps): ReactNode {
+export function LoadPane({ summary, kinds, scope, note, ...rest }: LoadPaneProps): ReactNode {
   const { charset } = use(ThemeContext);
   const frame = { ...rest, title: viewTitle('load') };
   const { width, height } = contentArea(frame.area);
-  if (summary === undefined)
-    return <TextPane {...frame} lines={[plain(failure ?? 'loading', failure ? 'bad' : 'dim')]} />;
+  if (summary === undefined) return <TextPane {...frame} lines={[note]} />;
   const available = kinds ? Math.max(height - kinds.total - 1, 0) : height;
   const charts = buildCharts(summary, available, kinds !== undefined);
   const { p50Us, p99Us, recentErrorShare } = summary.all;

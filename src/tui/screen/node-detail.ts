@@ -72,7 +72,7 @@ function withoutStack(name: string, value: unknown): unknown {
 }
 
 function rowFields(row: NodeRow, commitIndex: number): readonly Line[] {
-  const { raft, gossip, addr, problem, lag, ready, drained } = row;
+  const { raft, gossip, addr, problem, lag, ready, drained, disk } = row;
   return [
     ...(problem === undefined ? [] : [plain(`! ${problem}`, 'bad')]),
     field('address', addr),
@@ -83,6 +83,11 @@ function rowFields(row: NodeRow, commitIndex: number): readonly Line[] {
       ready === undefined ? '-' : `${appliedAt(commitIndex, row)}, ${lag ?? '-'} behind`,
     ),
     field('ready', ready === undefined ? '-' : ready ? 'yes' : 'no'),
+    field(
+      'disk',
+      disk && `${formatSize(disk.freeBytes)} free of ${formatSize(disk.bytes)}`,
+      disk?.tone,
+    ),
     ...(drained ? [field('drained', 'yes')] : []),
   ];
 }
@@ -99,6 +104,6 @@ function processFields(detail: mokv.v1.NodeInfoResponse, nowMs: number): readonl
   ];
 }
 
-function field(name: string, value = '-'): Line {
-  return [...plain(`${name.padEnd(23)} `, 'dim'), ...plain(value)];
+function field(name: string, value = '-', tone?: Tone): Line {
+  return [...plain(`${name.padEnd(23)} `, 'dim'), ...plain(value, tone)];
 }

@@ -1,3 +1,4 @@
+import { isViewDenied } from '../state/permissions.ts';
 import type { DashboardState, ListView } from '../state/state.ts';
 import { type ClientPane, costlyRows } from './client-props.ts';
 import {
@@ -72,6 +73,7 @@ export function paneAt(
 /** Returns the row of compact panes: a pinned watch or the load, and in the overview also the events. */
 function stripPanes(state: DashboardState, area: Area): readonly SizedPane[] {
   if (!isOverview(state)) return [{ kind: 'changes', area }];
+  if (isViewDenied(state, 'keys')) return [{ kind: 'loadStrip', area }];
   const [left, right] = split(area);
   return [
     { kind: isWatching(state) ? 'changes' : 'loadStrip', area: left },
@@ -96,8 +98,9 @@ function viewPanes(state: DashboardState, area: Area): readonly SizedPane[] {
 /** Returns a list pane and, if there is space, its side pane. */
 function listPanes(state: DashboardState, view: ListView, area: Area): readonly SizedPane[] {
   const { nodes, strip } = computeBands(state);
-  // In the Nodes view, show keys in the main area if the nodes are already visible in the top pane.
-  const list = view === 'nodes' && nodes > 0 ? 'keys' : view;
+  // In the Nodes view, show keys or events in the main area if the nodes are already visible in the top pane.
+  const below = isViewDenied(state, 'keys') ? 'events' : 'keys';
+  const list = view === 'nodes' && nodes > 0 ? below : view;
   const hasWatch = isWatching(state) && strip === 0;
   if (!hasWatch && (area.width < 72 || (list !== 'keys' && list !== 'raft')))
     return [{ kind: list, area }];

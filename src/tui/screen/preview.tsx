@@ -53,7 +53,7 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
   };
   if (entry.type === 'group') {
     const list = folderList(state, entry.prefix);
-    const { failure, staleMs } = paneStatus(
+    const { failure, staleMs, tone } = paneStatus(
       state,
       'folder',
       state.folder.latest?.value.prefix === entry.prefix,
@@ -62,7 +62,7 @@ export function previewProps(state: DashboardState, area: Area): PreviewProps {
     return {
       ...frameOf(staleMs),
       body: { list, from, width, height, cursor: 'none', hasHeader: false },
-      facts: failure ? plain(` ${failure} `, 'bad') : folderFacts(state, entry),
+      facts: failure ? plain(` ${failure} `, tone ?? 'bad') : folderFacts(state, entry),
     };
   }
   const lines = renderValueLines(state, entry.value, 'auto', width);

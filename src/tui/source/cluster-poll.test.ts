@@ -5,6 +5,7 @@ import { fetchClusterView } from '../../client/administration/fetch-cluster-view
 import { assess } from '../../client/health/assess.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { encodeEvent } from '../../shared/events/event-codec.ts';
+import { isViewDenied } from '../state/permissions.ts';
 import { initialState } from '../state/state.ts';
 import { createDashboardStore } from '../state/store.ts';
 import { subscriptionsOf } from '../state/subscriptions.ts';
@@ -50,6 +51,30 @@ describe('a user who may not observe the cluster', () => {
     );
     await vi.advanceTimersByTimeAsync(2500);
     expect(store.getState().cluster.latest?.value.nodes[0]?.gossip).toBe('alive');
+  });
+});
+
+it('follows the permission to read keys from another view', async () => {
+  const { client, store } = await start(['range', 'watch']);
+  expect(store.getState().ui.view).toBe('nodes');
+  store.dispatch({ type: 'viewChosen', view: 'raft' });
+  await vi.advanceTimersByTimeAsync(2500);
+  expect(isViewDenied(store.getState(), 'changes')).toBe(true);
+  client.failures.clear();
+  vi.spyOn(client.access, 'whoAmI').mockResolvedValue(
+    mokv.v1.WhoAmIResponse.create({ nodeId: 'n1', rules: ['p, reader, *, consume'] }),
+  );
+  await vi.advanceTimersByTimeAsync(2500);
+  expect(isViewDenied(store.getState(), 'changes')).toBe(false);
+});
+
+it('drops the cluster once the status is denied, even if other requests still succeed', async () => {
+  const { client, store } = await start([]);
+  client.failures.set('status', denied);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(store.getState().cluster).toMatchObject({
+    latest: undefined,
+    failure: { type: 'denied' },
   });
 });
 

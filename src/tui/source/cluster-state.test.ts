@@ -240,9 +240,9 @@ describe('the nodes pane', () => {
     { kind: 'disk-slow', message: 'its disk is slow' },
   ];
   it.each([
-    { cause: 'its disk is slow', own: { alarms } },
-    { cause: 'it is running, but unreachable from the leader', peer: { lastContactMs: 5000 } },
-    { cause: 'it is loading a snapshot', peer: { state: 'snapshot' } },
+    { cause: 'disk-slow', own: { alarms } },
+    { cause: 'partitioned', peer: { lastContactMs: 5000 } },
+    { cause: 'loading-snapshot', peer: { state: 'snapshot' } },
     { cause: 'busy: event loop delay 300ms', loopDelayUs: 300_000 },
     { cause: '10 entries behind, high RTT: 180ms from n1', rttMs: 180 },
     { cause: '10 entries behind' },
@@ -269,4 +269,18 @@ it("notes the cluster's clock only if it differs from this machine's", () => {
     return buildClusterState(heardOf({ first, nodes: {} }), nowMs).clockOffsetMs;
   };
   expect([offsetOf(-500), offsetOf(3_600_000)]).toEqual([undefined, expect.closeTo(3_600_000, -4)]);
+});
+
+it("colors a node's free space by its finding, and has none for a node that does not report it", () => {
+  const diskOf = (own: mokv.v1.IStatusResponse) =>
+    buildClusterState(heardOf({ nodes: { n2: answered({ ...follower, ...own }) } }), nowMs).nodes[1]
+      ?.disk;
+  const disk = { diskBytes: 1000, diskFreeBytes: 0 };
+  const alarmed = (kind: string, severity: string) =>
+    diskOf({ ...disk, alarms: [{ kind, severity }] });
+  expect(diskOf({})).toBeUndefined();
+  expect(diskOf(disk)).toEqual({ bytes: 1000, freeBytes: 0, tone: 'normal' });
+  expect(alarmed('disk-slow', 'warning')?.tone).toBe('normal');
+  expect(alarmed('disk-nearly-full', 'warning')?.tone).toBe('warning');
+  expect(alarmed('disk-full', 'critical')?.tone).toBe('bad');
 });

@@ -8,7 +8,6 @@ import { type Assessment, assess, causeOf } from '../../client/health/assess.ts'
 import { type ClusterView, memberStatuses } from '../../client/health/cluster-view.ts';
 import type { MemberRecord } from '../../client/health/members.ts';
 import { isToleranceKnown, promotionNotes } from '../../client/health/quorum.ts';
-import { describeState } from '../../client/health/states.ts';
 import { isStaleNodeError } from '../../shared/cluster/leader-errors.ts';
 import { entriesText, formatRtt, formatTimeOfDay } from '../../shared/text/quantity.ts';
 import type { EventRow } from '../lists/events.ts';
@@ -134,8 +133,8 @@ function describeHealthy(member: MemberRecord, view: Assessment, results: PollRe
 }
 
 /**
- * Describes a member's problem from the health assessment. Adds the dashboard's own load and round-trip measurements,
- * which can explain lag.
+ * Names a member's problem by the code of the finding that explains it. Adds the dashboard's own load and round-trip
+ * measurements, which can explain lag.
  */
 function describeProblem(
   member: MemberRecord,
@@ -144,8 +143,8 @@ function describeProblem(
 ): string | undefined {
   const { id, state, lag, problem } = member;
   const cause = causeOf(view, id);
-  if (cause && cause.code !== 'behind') return cause.brief ?? cause.what;
-  if (state === 'no-leader') return describeState('it', state);
+  if (cause && cause.code !== 'behind') return cause.code;
+  if (state === 'no-leader') return state;
   const delaysMs = (results.load?.get(id)?.slice(-limits.busySeconds) ?? [])
     .map(({ loopDelayUs }) => loopDelayUs / 1000)
     .filter((ms) => ms >= limits.busyMs);

@@ -1,6 +1,7 @@
 import { formatTimeOfDay } from '../../shared/text/quantity.ts';
 import { valueFormats } from '../../terminal/value-preview.ts';
 import type { Reducers, UiAction } from './actions.ts';
+import { isViewDenied, withDenialNotice } from './permissions.ts';
 import { updateConfirmation } from './reduce-dialog.ts';
 import { movedIndex, withParentPrefix } from './reduce-list.ts';
 import { withFilter, withoutPrompt, withSearch } from './reduce-prompt.ts';
@@ -31,8 +32,9 @@ export const paneReducers = {
     withUi(state, { size: { columns: action.columns, rows: action.rows } }),
   viewChosen: (state, action) => withView(state, action.view),
   viewStepped: (state, action) => {
-    const index = (views.indexOf(state.ui.view) + action.by + views.length) % views.length;
-    return withView(state, views[index] ?? state.ui.view);
+    const usable = views.filter((one) => one === state.ui.view || !isViewDenied(state, one));
+    const index = (usable.indexOf(state.ui.view) + action.by) % usable.length;
+    return withView(state, usable.at(index) ?? state.ui.view);
   },
   intervalChanged: (state, action) =>
     withUi(state, { intervalMs: nextInterval(state.ui.intervalMs, action.by) }),
@@ -97,6 +99,7 @@ function dismiss(state: DashboardState): DashboardState {
 
 /** Switches views. Leaving the Changes view closes its watch unless the watch is pinned. */
 function withView(state: DashboardState, view: View): DashboardState {
+  if (view !== state.ui.view && isViewDenied(state, view)) return withDenialNotice(state, view);
   const { watch } = state.ui;
   const isKept = watch?.isPinned || view === state.ui.view;
   const chosen = withUi(state, {
@@ -110,6 +113,7 @@ function withView(state: DashboardState, view: View): DashboardState {
 }
 
 function withChanges(state: DashboardState, prefix: string, since: TimeOrRevision): DashboardState {
+  if (isViewDenied(state, 'changes')) return withDenialNotice(state, 'changes');
   const isPinned = state.ui.watch?.isPinned ?? false;
   const watch = { prefix, ...resolveStart(state, since), isPinned };
   return withUi(

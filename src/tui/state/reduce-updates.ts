@@ -3,6 +3,7 @@ import { coversKey, delimiters, foldersOf, type KeyEntry, type KeysPage } from '
 import type { Freshness, Update } from './actions.ts';
 import { entryId, shownEntries, shownPage } from './lists.ts';
 import type { ClusterState, LoadBucket, Part, Parts, Resource } from './model.ts';
+import { isViewDenied, withDenialNotice } from './permissions.ts';
 import { outageOf } from './staleness.ts';
 import { type DashboardState, type Disconnection, withList, withUi } from './state.ts';
 import { subscriptionsOf } from './subscriptions.ts';
@@ -54,9 +55,11 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
       };
     }
     case 'failure':
+      if (update.failure.type === 'denied') return withDenial(state, update);
       return { ...state, [update.part]: { ...state[update.part], failure: update.failure } };
     case 'connected':
-      return state.connection.type === 'live' ? state : toConnected(state);
+      if (state.connection.type !== 'live') return toConnected(state);
+      return isViewDenied(state, 'nodes') ? withWatchesCurrentAt(nowMs, state) : state;
     case 'disconnected':
       return { ...state, connection: toStaleConnection(state, update) };
     default:
@@ -64,6 +67,28 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
         ? state
         : { ...state, [update.type]: toResource(update.value, nowMs, update) };
   }
+}
+
+/**
+ * Drops the data that the user may no longer see, and leaves a view that the user may not open. Load and events come
+ * from several nodes and are sent only once, and masking must go on, so those are kept.
+ */
+function withDenial(
+  before: DashboardState,
+  { part, failure }: Extract<Update, { type: 'failure' }>,
+): DashboardState {
+  const latest = ['load', 'events', 'secrets'].includes(part) ? before[part].latest : undefined;
+  const state = { ...before, [part]: { latest, failure } };
+  const { view, watch } = state.ui;
+  const next = isViewDenied(state, 'keys') && !isViewDenied(state, 'nodes') ? 'nodes' : 'keys';
+  if (!isViewDenied(state, view) || view === next) return state;
+  const moved = withUi(state, {
+    view: next,
+    detail: undefined,
+    watch: watch?.isPinned && next === 'keys' ? watch : undefined,
+  });
+  // The user did not choose the view that the dashboard opens with.
+  return view === 'keys' && !before.keys.latest ? moved : withDenialNotice(moved, view);
 }
 
 /**

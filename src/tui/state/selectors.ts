@@ -20,7 +20,7 @@ export function shownCluster({
   cluster,
   recordings,
 }: DashboardState): ClusterState | undefined {
-  if (ui.position.type === 'live') return cluster.latest?.value;
+  if (ui.position.type === 'live' || !cluster.latest) return cluster.latest?.value;
   const { frozenAtMs } = ui.position;
   return recordings.findLast(({ atMs }) => atMs <= frozenAtMs) ?? recordings[0];
 }
@@ -88,7 +88,18 @@ export function shownTimeline(state: DashboardState): readonly TimelineEntry[] {
     cluster,
     shownAtMs(state),
   );
-  return [...periods, ...timeline.entries].sort((a, b) => b.timeMs - a.timeMs);
+  const codes = state.connection.type === 'live' ? cluster?.findings.map(({ code }) => code) : [];
+  const entries = timeline.entries.map((entry) => withoutRepeatedFinding(entry, codes ?? []));
+  return [...periods, ...entries].sort((a, b) => b.timeMs - a.timeMs);
+}
+
+/** Shortens an alarm to its name while a finding explains it. */
+function withoutRepeatedFinding(entry: TimelineEntry, codes: readonly string[]): TimelineEntry {
+  const [event] = entry.events;
+  const code = event?.code === 'alarm-raised' ? event.kind : event?.code;
+  return event?.type === 'alarm' && code && codes.includes(code)
+    ? { ...entry, fact: { type: 'explained', event, code } }
+    : entry;
 }
 
 export const readOnlyMessage = 'read-only: restart mokv top without --read-only to make changes';

@@ -71,9 +71,13 @@ export const views = [
 ] as const;
 export type View = (typeof views)[number];
 
+export function viewName(view: View): string {
+  return view.charAt(0).toUpperCase() + view.slice(1);
+}
+
 /** Returns a view's name with its shortcut, e.g. "[4] Keys". */
 export function viewTitle(view: View): string {
-  return `[${views.indexOf(view) + 1}] ${view.charAt(0).toUpperCase()}${view.slice(1)}`;
+  return `[${views.indexOf(view) + 1}] ${viewName(view)}`;
 }
 
 /** Views with rows to select, sort and filter. */

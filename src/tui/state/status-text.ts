@@ -12,6 +12,7 @@ import { clip, printable, widthOf } from '../../terminal/terminal-text.ts';
 import { cellGap } from '../lists/table.ts';
 import { loadSummary } from './load-summary.ts';
 import type { ClusterState, Part, Quorum, Resource } from './model.ts';
+import { isViewDenied } from './permissions.ts';
 import { refusalOf, shownAtMs, shownCluster } from './selectors.ts';
 import { outageOf, staleAgeMs } from './staleness.ts';
 import type { DashboardState } from './state.ts';
@@ -104,6 +105,8 @@ export interface PaneStatus {
    * needs the space for its last known data.
    */
   readonly failure: string | undefined;
+  /** Defaults to `bad`. A missing permission is not a fault. */
+  readonly tone?: Tone | undefined;
 }
 
 /**
@@ -122,8 +125,13 @@ export function paneStatus(
       : undefined;
   const failure = state[part].failure ?? lost;
   const staleMs = hasData ? staleAgeMs(state, part) : undefined;
-  const isExplained = hasData && failure?.type === 'failed' && outageOf(state) !== undefined;
-  const shown = isExplained ? undefined : failureText({ failure, latest: undefined }, state);
+  if (failure?.type === 'denied')
+    return { staleMs, failure: printable(failure.message, state.setup.charset), tone: 'dim' };
+  const isOutage = failure !== undefined && outageOf(state) !== undefined;
+  const isReported = refusalOf(state) || isViewDenied(state, 'nodes') || connection.type === 'live';
+  if (isOutage && isReported && !hasData) return { staleMs, failure: 'no response' };
+  const shown =
+    isOutage && hasData ? undefined : failureText({ failure, latest: undefined }, state);
   return { staleMs, failure: shown ?? (hasData ? behindText(state, part) : undefined) };
 }
 
@@ -144,8 +152,9 @@ export function stateSegments(state: DashboardState, detail: Detail): readonly S
   const cluster = shownCluster(state);
   const { connection, ui } = state;
   const isFrozen = ui.position.type === 'frozen';
+  const tone = connection.type === 'stale' ? 'bad' : 'dim';
   return [
-    ...(connection.type === 'live' ? [] : [segment(connectionText(state, detail), 'bad', 0)]),
+    ...(connection.type === 'live' ? [] : [segment(connectionText(state, detail), tone, 0)]),
     ...(isFrozen
       ? [segment(`FROZEN ${formatClock(state.nowMs - shownAtMs(state))}`, 'warning', 0)]
       : []),

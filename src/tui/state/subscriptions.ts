@@ -3,6 +3,7 @@ import type { WatchQuery } from '../lists/changes.ts';
 import type { KeysQuery } from '../lists/keys.ts';
 import type { NodeRow } from '../lists/nodes.ts';
 import { selectedEntry } from './lists.ts';
+import { isViewDenied } from './permissions.ts';
 import { keysQuery, openChange } from './selectors.ts';
 import { consistencyOf } from './staleness.ts';
 import type { DashboardState, OpenChange } from './state.ts';
@@ -52,7 +53,8 @@ export function subscriptionsOf(state: DashboardState): Subscriptions {
       entry?.type === 'group'
         ? { prefix: entry.prefix, rows: query.rows, values: query.values, consistency }
         : undefined,
-    keys: hasPreview ? query : undefined,
+    // A denied key list waits for the permission, which also opens other views.
+    keys: hasPreview || isViewDenied(state, 'keys') ? query : undefined,
     secrets: true,
     quotas: hasPreview,
     raft: view === 'raft',

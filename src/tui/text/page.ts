@@ -157,6 +157,8 @@ function nodeRecord(row: NodeRow): object {
     timed_out: type === 'timeout',
     ops_per_second: row.operationsPerSecond,
     rss_bytes: row.rssBytes,
+    disk_bytes: row.disk?.bytes,
+    disk_free_bytes: row.disk?.freeBytes,
     keys: row.keys,
     uptime_ms: row.uptimeMs,
     certificate_expiry_ms: row.certificateExpiryMs,

@@ -29,10 +29,15 @@ function describe(fact: Fact): Description {
   switch (fact.type) {
     case 'event':
       return [formatEvent(fact.event)];
-    case 'series':
-      return [seriesText(fact.event, fact.count), ownValue(tones, fact.event.type)];
+    case 'series': {
+      // A dashboard finds out what its user may see by asking, so a missing permission is routine.
+      const tone = fact.event.code === 'call-denied' ? 'normal' : ownValue(tones, fact.event.type);
+      return [seriesText(fact.event, fact.count), tone];
+    }
     case 'alarm':
       return describeAlarm(fact);
+    case 'explained':
+      return [`${reporterList(fact.event)}: ${fact.code}`, 'bad'];
     case 'started':
       return [`${fact.nodes.join(', ')} started${fact.isAgain ? ' again' : ''}`, 'good'];
     case 'stopped':

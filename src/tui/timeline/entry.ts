@@ -24,6 +24,8 @@ export type Fact =
       readonly event: Extract<Report, { kind: string }>;
       readonly clearedAfterMs?: number;
     }
+  /** An alarm that is still active, and that the finding with this code describes. */
+  | { readonly type: 'explained'; readonly event: Report; readonly code: string }
   | { readonly type: 'started'; readonly nodes: readonly string[]; readonly isAgain?: boolean }
   | { readonly type: 'stopped' | 'restarted'; readonly node: string; readonly successor?: string }
   /** If only one node missed another, either may be the one that is cut off. */

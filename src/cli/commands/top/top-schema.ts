@@ -25,6 +25,8 @@ export function dashboardSchema(parts: SchemaParts) {
     timed_out: z.boolean().describe('whether requests from this client to the node time out'),
     ops_per_second: z.number().nullable(),
     rss_bytes: z.number().nullable(),
+    disk_bytes: z.number().nullable().describe("size of the data directory's file system"),
+    disk_free_bytes: z.number().nullable().describe('null if the node does not report it'),
     keys: z.number().nullable(),
     uptime_ms: z.number().nullable(),
     certificate_expiry_ms: unixMs.nullable(),
