@@ -1,6 +1,6 @@
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import { EtcdBackup, emptyBackup } from '../../client/etcd/etcd-backup.ts';
-import type { EtcdAccess } from '../../client/etcd/etcd-client.ts';
+import type { EtcdAccess } from '../../client/etcd/etcd-member.ts';
 import { EtcdReader } from '../../client/etcd/etcd-reader.ts';
 import type { CallOptions } from '../../client/kv-api.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';

@@ -10,19 +10,23 @@ import { etcdserverpb as pb } from '../../api/gen/etcd.js';
 import { encodeMessageFrame } from '../../api/message-frame.ts';
 import { method } from '../../api/services.ts';
 import { parseEndpoint } from '../../shared/net/host-port.ts';
-import { type EtcdAccess, EtcdClient } from './etcd-client.ts';
+import { EtcdClient } from './etcd-client.ts';
+import type { EtcdAccess } from './etcd-member.ts';
 
 stallProofClockForFile();
 
 const range = method('/etcdserverpb.KV/Range', pb.RangeRequest, pb.RangeResponse);
 
 /** Starts a server that sends the response headers and then calls `answer`. Returns its endpoint. */
-async function serve(answer: (stream: ServerHttp2Stream) => void): Promise<string> {
+async function serve(
+  answer: (stream: ServerHttp2Stream) => void,
+  trailers = (): Record<string, string> => ({ 'grpc-status': '0' }),
+): Promise<string> {
   const server = createServer().listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined).resume();
-    stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
+    stream.on('wantTrailers', () => stream.sendTrailers(trailers()));
     stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true });
     answer(stream);
   });
@@ -30,20 +34,35 @@ async function serve(answer: (stream: ServerHttp2Stream) => void): Promise<strin
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
+function open(endpoints: string[], access: Partial<EtcdAccess> = {}): Promise<EtcdClient> {
+  const { signal } = new AbortController();
+  const anonymous = { cacert: undefined, identity: undefined, user: undefined };
+  return EtcdClient.open({ ...anonymous, endpoints, patienceMs: 20_000, signal, ...access });
+}
+
 async function read(
   endpoints: string[],
   access: Partial<EtcdAccess> = {},
 ): Promise<pb.RangeResponse> {
-  const { signal } = new AbortController();
-  const anonymous = { cacert: undefined, identity: undefined, user: undefined };
-  using client = await EtcdClient.open({
-    ...anonymous,
-    endpoints,
-    patienceMs: 20_000,
-    signal,
-    ...access,
-  });
+  using client = await open(endpoints, access);
   return await client.unary(range, {});
+}
+
+/** Starts a server that gives these answers in turn: a cluster ID, or a gRPC status and message. */
+function serveInTurn(...answers: (bigint | readonly [number, string])[]): Promise<string> {
+  let answer = answers[0];
+  return serve(
+    (stream) => {
+      answer = answers.shift() ?? [13, 'one call too many'];
+      if (typeof answer !== 'bigint') stream.end();
+      else
+        stream.end(encodeMessageFrame(range.responseSerialize({ header: { clusterId: answer } })));
+    },
+    () => {
+      const [status, message] = typeof answer === 'object' ? answer : [0, ''];
+      return { 'grpc-status': `${status}`, 'grpc-message': message };
+    },
+  );
 }
 
 function responseOf(valueBytes: number): Buffer {
@@ -106,4 +125,37 @@ it("uses a name's second address if the first one hangs", async () => {
   const lookup = vi.spyOn(dns.promises, 'lookup').mockResolvedValue(found as never);
   onTestFinished(() => lookup.mockRestore());
   expect((await read([`etcd.test:${port}`])).kvs).toHaveLength(1);
+});
+
+const learner = [9, 'etcdserver: rpc not supported for learner'] as const;
+const noLeader = [14, 'etcdserver: no leader'] as const;
+
+it.each([learner, noLeader, [14, 'etcdserver: server stopped'], [1, 'context canceled']] as const)(
+  'fails over in the middle of a copy on status %d, %s',
+  async (status, message) => {
+    using client = await open([
+      await serveInTurn(1n, [status, message], 2n),
+      await serveInTurn(1n, 1n),
+    ]);
+    await client.unary(range, {});
+    expect(await Array.fromAsync(client.stream(range, {}))).toHaveLength(1);
+    expect((await client.unary(range, {})).header?.clusterId).toBe(1n);
+  },
+);
+
+it('waits for an election, but not forever', async () => {
+  await read([await serveInTurn(noLeader, noLeader, 1n)]);
+  const leaderless = await serveInTurn(...Array.from({ length: 100 }, () => noLeader));
+  await expect(read([leaderless], { patienceMs: 1000 })).rejects.toThrow('no leader');
+});
+
+it('never continues on another cluster, and names each failure', async () => {
+  using client = await open([await serveInTurn(1n, learner), await serveInTurn(2n)]);
+  await client.unary(range, {});
+  await expect(client.unary(range, {})).rejects.toThrow(/is a learner.*; .*another cluster/);
+});
+
+it('tries no other endpoint if permission is denied', async () => {
+  const endpoints = [await serveInTurn([7, 'permission denied']), await serveInTurn(1n)];
+  await expect(read(endpoints)).rejects.toMatchObject({ code: 'PERMISSION_DENIED' });
 });

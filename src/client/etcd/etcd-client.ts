@@ -1,280 +1,104 @@
-import type { SecureContext } from 'node:tls';
-import {
-  type ChannelOptions,
-  Client,
-  connectivityState,
-  Metadata,
-  type ServiceError,
-} from '@grpc/grpc-js';
-import { etcdserverpb as pb } from '../../api/gen/etcd.js';
-import { type Method, method } from '../../api/services.ts';
-import { errorFromStatus } from '../../api/status.ts';
-import { onAbort } from '../../shared/async/abort.ts';
-import { type ErrorCode, MokvError, messageOf } from '../../shared/errors.ts';
-import { readCredentialFile } from '../../shared/files/small-file.ts';
-import {
-  buildSecureContext,
-  parseCertificates,
-  parseKeyPair,
-  tlsPemsOf,
-} from '../../shared/formats/pem.ts';
-import { buildCaBundle } from '../../shared/net/ca-bundle.ts';
-import { formatHostPort, type HostPort, parseHostPort } from '../../shared/net/host-port.ts';
-import { unixTimeMs } from '../../shared/time/unix-time.ts';
-import { remainingMs } from '../connection/call-limits.ts';
-import { EtcdCredentials } from './etcd-credentials.ts';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { etcdserverpb as pb } from '../../api/gen/etcd.js';
+import type { Method } from '../../api/services.ts';
+import { type ErrorCode, MokvError } from '../../shared/errors.ts';
+import { type EtcdAccess, EtcdMember } from './etcd-member.ts';
 
 const limits = {
-  /** How long an endpoint may take to connect before the next one is tried. */
-  connectMs: 5000,
+  /** Pause between passes over the endpoints while etcd elects a leader. */
+  retryMs: 200,
 } as const;
 
-const channelOptions: ChannelOptions = {
-  // Allow responses of any size, because etcd limits Range responses by key count rather than bytes.
-  'grpc.max_receive_message_length': -1,
-  'grpc-node.flow_control_window': 4 * 1024 * 1024,
-  // Disable proxies, or grpc-js would send the password and all keys through http_proxy, https_proxy or grpc_proxy.
-  'grpc.enable_http_proxy': 0,
-  'grpc.service_config_disable_resolution': 1,
-  'grpc.use_local_subchannel_pool': 1,
-  'grpc.enable_channelz': 0,
-};
+/** Errors that every member would return. */
+const finalCodes: readonly ErrorCode[] = ['UNAUTHENTICATED', 'PERMISSION_DENIED', 'COMPACTED'];
 
-/** Connection settings for an etcd cluster, equivalent to etcdctl's. */
-export interface EtcdAccess {
-  /** URLs or `host:port` addresses. A bare address uses TLS if a CA or client certificate is set. */
-  readonly endpoints: readonly string[];
-  /** Defaults to the CAs that Node.js trusts. */
-  readonly cacert: string | undefined;
-  readonly identity: { readonly cert: string; readonly key: string } | undefined;
-  readonly user: { readonly name: string; readonly password: string } | undefined;
-  /** Idle timeout for etcd calls. */
-  readonly patienceMs: number;
-  readonly signal: AbortSignal;
+interface EtcdResponse {
+  readonly header?: pb.IResponseHeader | null;
 }
 
-const authenticate = method('/etcdserverpb.Auth/Authenticate', pb.AuthRequest, pb.AuthResponse);
-
-interface Endpoint extends HostPort {
-  readonly url: string;
-}
-
-/** A grpc-js client for one etcd member. Unlike mokv, etcd may require a password instead of a certificate. */
+/** A client for an etcd cluster. A call that one endpoint cannot serve is repeated on the next, so it must only read. */
 export class EtcdClient implements Disposable {
-  readonly #url: string;
-  readonly #credentials: EtcdCredentials;
-  readonly #client: Client;
   readonly #access: EtcdAccess;
-  #token: string | undefined;
+  /** The members that failed most recently are last. */
+  #members: readonly EtcdMember[];
+  #clusterId: bigint | undefined;
 
-  private constructor(endpoint: Endpoint, secureContext: SecureContext, access: EtcdAccess) {
-    const { url, host } = endpoint;
-    this.#url = url;
+  private constructor(access: EtcdAccess) {
     this.#access = access;
-    this.#credentials = new EtcdCredentials(
-      host,
-      url.startsWith('https:') ? secureContext : undefined,
-    );
-    this.#client = new Client(`dns:${formatHostPort(endpoint)}`, this.#credentials, channelOptions);
+    this.#members = EtcdMember.allOf(access);
   }
 
   /** Connects to the first reachable endpoint. */
   static async open(access: EtcdAccess): Promise<EtcdClient> {
-    const endpoints = access.endpoints.map((text) => parseEtcdEndpoint(text, access));
-    const secureContext = secureContextFor(access);
-    const failures = [];
-    for (const endpoint of endpoints) {
-      const client = new EtcdClient(endpoint, secureContext, access);
-      try {
-        await client.#connect();
-        await client.#logIn();
-        return client;
-      } catch (error) {
-        client[Symbol.dispose]();
-        if (error instanceof MokvError) throw error;
-        failures.push(`${endpoint.url}: ${reasonOf(error)}`);
-      }
-    }
-    throw new MokvError('UNAVAILABLE', `cannot connect to etcd at ${failures.join('; ')}`, {
-      hint: "use etcd's client address; for TLS, also pass --etcd-cacert and, if required, --etcd-cert and --etcd-key",
-    });
+    using cleanup = new DisposableStack();
+    const client = cleanup.use(new EtcdClient(access));
+    await Array.fromAsync(client.#failOver(() => []));
+    cleanup.move();
+    return client;
   }
 
-  async unary<Request, Response>(
+  async unary<Request, Response extends EtcdResponse>(
     rpc: Method<Request, unknown, never, Response>,
     request: Request,
   ): Promise<Response> {
-    try {
-      return await this.#callOnce(rpc, request);
-    } catch (error) {
-      // The token may expire during a long copy, so log in again and retry once.
-      if (!(error instanceof MokvError && error.code === 'UNAUTHENTICATED')) throw error;
-      await this.#logIn();
-      return this.#callOnce(rpc, request);
-    }
+    const [response] = await Array.fromAsync(this.#failOver((one) => [one.unary(rpc, request)]));
+    return response as Response;
   }
 
-  /** Leaving the loop early cancels the call. */
-  async *stream<Request, Response>(
+  /** After a failover, the responses start from the beginning. Leaving the loop early cancels the call. */
+  stream<Request, Response extends EtcdResponse>(
     rpc: Method<Request, unknown, never, Response>,
     request: Request,
   ): AsyncGenerator<Response, void, void> {
-    const { patienceMs, signal } = this.#access;
-    if (signal.aborted) throw this.#failure('CANCELLED', 'interrupted');
-    const metadata = new Metadata();
-    if (this.#token && rpc.path !== authenticate.path) metadata.set('token', this.#token);
-    const { path, requestSerialize, responseDeserialize } = rpc;
-    const call = this.#client.makeServerStreamRequest(
-      path,
-      requestSerialize,
-      responseDeserialize,
-      request,
-      metadata,
-    );
-    // Ignore the 'error' event that canceling the call emits, which can arrive after the loop below has exited.
-    call.on('error', () => undefined);
-    using _ = onAbort(signal, () => call.destroy(this.#failure('CANCELLED', 'interrupted')));
-    const idleMessage = `no response for ${patienceMs / 1000} s`;
-    const onIdle = (): void => void call.destroy(this.#failure('DEADLINE_EXCEEDED', idleMessage));
-    let idleTimer = this.#startIdleTimer(onIdle);
-    try {
-      for await (const response of call) {
-        clearInterval(idleTimer);
-        yield response;
-        idleTimer = this.#startIdleTimer(onIdle);
-      }
-    } catch (error) {
-      throw error instanceof MokvError ? error : this.#toMokvError(error as ServiceError);
-    } finally {
-      clearInterval(idleTimer);
-      call.cancel();
-    }
+    return this.#failOver((member) => member.stream(rpc, request));
   }
 
   [Symbol.dispose](): void {
-    this.#client.close();
+    for (const member of this.#members) member[Symbol.dispose]();
   }
 
-  /**
-   * Calls `onIdle` if no data arrives within the idle timeout. Tracks bytes rather than messages, because one large
-   * response can take longer than the timeout on a slow link.
-   */
-  #startIdleTimer(onIdle: () => void): NodeJS.Timeout {
-    const { patienceMs } = this.#access;
-    let bytes = this.#credentials.bytesRead;
-    let activeAt = performance.now();
-    return setInterval(() => {
-      if (this.#credentials.bytesRead !== bytes) activeAt = performance.now();
-      else if (performance.now() - activeAt >= patienceMs) onIdle();
-      bytes = this.#credentials.bytesRead;
-    }, patienceMs / 10);
-  }
-
-  /** Waits for the channel to connect. Unlike `waitForReady`, rejects on the first failure. */
-  async #connect(): Promise<void> {
-    const { signal, patienceMs } = this.#access;
-    const channel = this.#client.getChannel();
-    const perfDeadline = performance.now() + Math.min(limits.connectMs, patienceMs);
-    // Closing the client changes the channel state, which wakes the loop below.
-    using _ = onAbort(signal, () => this.#client.close());
+  async *#failOver<Response extends EtcdResponse>(
+    call: (member: EtcdMember) => AsyncIterable<Response> | Promise<Response>[],
+  ): AsyncGenerator<Response, void, void> {
+    let giveUpAt: number | undefined;
     for (;;) {
-      if (signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
-      const state = channel.getConnectivityState(true);
-      if (state === connectivityState.READY) return;
-      if (state === connectivityState.TRANSIENT_FAILURE) throw await this.#connectionError();
-      const timedOut = await new Promise((end) =>
-        channel.watchConnectivityState(state, unixTimeMs() + remainingMs(perfDeadline), end),
-      );
-      if (timedOut) throw this.#credentials.tlsError ?? new Error('no response');
+      const failures: MokvError[] = [];
+      for (const member of this.#members) {
+        try {
+          await member.open();
+          for await (const response of call(member)) yield this.#checkCluster(member, response);
+          return;
+        } catch (error) {
+          failures.push(this.#demote(member, error));
+        }
+      }
+      giveUpAt ??= performance.now() + this.#access.patienceMs;
+      const isElecting = failures.some(({ code }) => code === 'NO_LEADER');
+      if (!isElecting || performance.now() >= giveUpAt) throw combine(failures);
+      await delay(limits.retryMs);
     }
   }
 
-  /** Makes a dummy call, because grpc-js only exposes connection errors through a call's status. */
-  async #connectionError(): Promise<Error> {
-    const { path, requestSerialize, responseDeserialize } = authenticate;
-    const details = await new Promise<string>((resolve) => {
-      this.#client.makeUnaryRequest(path, requestSerialize, responseDeserialize, {}, (error) =>
-        resolve(error?.details ?? ''),
-      );
-    });
-    const known = /connect E[A-Z]+ \S+\w|Name resolution failed|Protocol error/.exec(details)?.[0];
-    return this.#credentials.tlsError ?? new Error(known ?? 'the server closed the connection');
+  /** Moves a member that failed to the end of the list. Rethrows an error that no other member would avoid. */
+  #demote(member: EtcdMember, error: unknown): MokvError {
+    if (!(error instanceof MokvError) || finalCodes.includes(error.code)) throw error;
+    if (this.#access.signal.aborted) throw error;
+    this.#members = [...this.#members.filter((one) => one !== member), member];
+    return error;
   }
 
-  async #logIn(): Promise<void> {
-    const { user } = this.#access;
-    if (user === undefined) return;
-    try {
-      this.#token = (await this.#callOnce(authenticate, user)).token;
-    } catch (error) {
-      // If authentication is disabled, continue without a token, as etcdctl does.
-      // biome-ignore lint/plugin: etcd's errors differ only in their text.
-      if (!messageOf(error).endsWith('authentication is not enabled')) throw error;
-    }
-  }
-
-  async #callOnce<Request, Response>(
-    rpc: Method<Request, unknown, never, Response>,
-    request: Request,
-  ): Promise<Response> {
-    let result: Response | undefined;
-    for await (const response of this.stream(rpc, request)) result = response;
-    if (result === undefined) throw this.#failure('INTERNAL', 'the response contains no message');
-    return result;
-  }
-
-  #toMokvError(error: ServiceError): MokvError {
-    // etcd reports a missing user and a wrong password as invalid arguments.
-    const isAuthFailure = /user name is empty|authentication failed/.test(error.details);
-    if (isAuthFailure) return this.#failure('UNAUTHENTICATED', error.details);
-    // grpc-js reports a broken connection as UNAVAILABLE, CANCELLED or INTERNAL, depending on how it broke.
-    const isLost =
-      /^(Connection dropped|Call cancelled|No connection established|Received RST_STREAM)|ECONNRESET|EPIPE/.test(
-        error.details,
-      );
-    if (isLost) return this.#failure('UNAVAILABLE', 'the connection was lost');
-    return this.#failure(errorFromStatus(error).code, error.details);
-  }
-
-  #failure(code: ErrorCode, reason: string): MokvError {
-    const hint = hints[code] ?? "check 'etcdctl endpoint health' and try again";
-    return new MokvError(code, `etcd at ${this.#url}: ${reason.replace(/^etcdserver: /, '')}`, {
-      hint: `nothing was changed; ${hint}`,
-    });
+  /** A failover to another cluster would mix the keys of both. */
+  #checkCluster<Response extends EtcdResponse>(member: EtcdMember, response: Response): Response {
+    const id = response.header?.clusterId || undefined;
+    this.#clusterId ??= id;
+    if (id === undefined || id === this.#clusterId) return response;
+    throw member.failure('CONDITION_FAILED', 'it belongs to another cluster');
   }
 }
 
-const userHint =
-  'authenticate as a user with the root role, using --etcd-user and ETCDCTL_PASSWORD, or a client certificate';
-const hints: Partial<Record<ErrorCode, string>> = {
-  UNAUTHENTICATED: userHint,
-  PERMISSION_DENIED: userHint,
-  COMPACTED: 'stop all writes and compactions in etcd, then try again',
-};
-
-/**
- * Returns a short description of an error. Prefers `reason`, because an OpenSSL error's `message` consists mostly of a
- * source location.
- */
-function reasonOf(error: unknown): string {
-  const { reason, message, code } = error as NodeJS.ErrnoException & { reason?: string };
-  return reason ?? (message || `${code}`);
-}
-
-function parseEtcdEndpoint(endpoint: string, { cacert, identity }: EtcdAccess): Endpoint {
-  const [, scheme = cacert || identity ? 'https' : 'http', rest = ''] =
-    /^(?:(https?):\/\/)?(.*?)\/?$/.exec(endpoint.trim()) ?? [];
-  const address = parseHostPort(rest);
-  const url = address && `${scheme}://${formatHostPort(address)}`;
-  if (address && url && URL.canParse(url)) return { ...address, url };
-  throw new MokvError('USAGE', 'invalid etcd endpoint', {
-    hint: 'use an address such as 127.0.0.1:2379 or https://etcd1.example.com:2379, without a user or password',
-  });
-}
-
-function secureContextFor({ cacert, identity }: EtcdAccess): SecureContext {
-  const file = (name: string) => ({ name, content: readCredentialFile(name) });
-  const trust = cacert ? { ca: buildCaBundle(parseCertificates(file(cacert)), unixTimeMs()) } : {};
-  const own = identity && tlsPemsOf(parseKeyPair(file(identity.cert), file(identity.key)));
-  return buildSecureContext({ ...trust, ...own }, identity?.cert ?? `${cacert}`);
+function combine(failures: readonly MokvError[]): MokvError {
+  const [first, second] = failures;
+  if (first && !second) return first;
+  const message = failures.map((failure) => failure.message).join('; ');
+  return new MokvError('UNAVAILABLE', message, { hint: first?.hint });
 }

@@ -1,11 +1,17 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { EtcdBackup } from '../../../src/client/etcd/etcd-backup.ts';
 import { EtcdClient } from '../../../src/client/etcd/etcd-client.ts';
 import { EtcdReader } from '../../../src/client/etcd/etcd-reader.ts';
+import { freePorts } from '../../support/free-port.ts';
 import { until } from '../../support/poll.ts';
-import type { Etcdctl } from './etcdctl.ts';
+import { ProgramProcess } from '../../support/processes/program-process.ts';
+import { startEtcdCluster } from './clusters.ts';
+import { Etcdctl } from './etcdctl.ts';
 import { prepareMigration } from './migration.ts';
-import { buildMs, hasEtcdPrograms } from './programs.ts';
+import { buildMs, etcdProgram, hasEtcdPrograms } from './programs.ts';
 
 const hasEtcd = hasEtcdPrograms('the tests of mokv from-etcd');
 
@@ -67,6 +73,39 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     expect(await fresh.json('get busy')).toEqual(before);
   });
 
+  it('skips a learner', async () => {
+    const { old, fresh, node } = await prepareMigration('plain');
+    await old.run('put a 1');
+    const learner = await addLearner(old);
+    const moveFrom = (...urls: string[]) => node.run(['from-etcd', urls.join(), '--insecure']);
+    expect(await moveFrom(learner)).toMatchObject(failureWith(6, 'it is a learner'));
+    expect(await moveFrom(learner, old.node.url)).toMatchObject({ code: 0, stderr: '' });
+    expect(await fresh.run('get a --print-value-only')).toBe('1\n');
+  });
+
+  it('finishes the copy if the leader that it reads from dies', async ({ signal }) => {
+    const etcd = await startEtcdCluster({ nodes: 3, security: 'plain' });
+    onTestFinished(() => etcd.end());
+    const leader = await etcd.leader();
+    const puts = Array.from({ length: 100 }, (_, at) => `put k${at} v\n`);
+    await new Etcdctl(await etcdProgram('etcdctl'), etcd, leader).run(
+      'txn',
+      `\n${puts.join('')}\n\n`,
+    );
+    using connection = await EtcdClient.open({
+      endpoints: [...new Set([leader, ...etcd.nodes])].map(({ url }) => url),
+      ...{ cacert: undefined, identity: undefined, user: undefined, patienceMs: 30_000, signal },
+    });
+    const reader = await EtcdReader.begin(connection, 'refused');
+    let keys = 0;
+    for await (const page of reader.pages()) {
+      if (keys === 0) await leader.kill();
+      keys += page.length;
+    }
+    await reader.checkNoWrites();
+    expect([keys, await reader.leaseIds()]).toEqual([100, []]);
+  });
+
   it('copies pages larger than 4 MiB over TLS, and reports missing certificates', async () => {
     const { old, fresh, move, node, tls } = await prepareMigration('TLS');
     for (const key of 'abcd') await old.run(`put ${key}`, Buffer.alloc(1_400_000, key));
@@ -79,6 +118,24 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     );
   });
 });
+
+/** Starts a learner in the cluster of this node, and returns its client URL. */
+async function addLearner(etcdctl: Etcdctl): Promise<string> {
+  const [url = '', peer = ''] = (await freePorts(2)).map((port) => `http://127.0.0.1:${port}`);
+  const added = await etcdctl.run(`member add learner --learner --peer-urls ${peer}`);
+  const directory = await mkdtemp(join(tmpdir(), 'mokv-etcd-'));
+  const args = [
+    ...['--name', 'learner', '--data-dir', directory, '--initial-cluster-state', 'existing'],
+    ...['--initial-cluster', /ETCD_INITIAL_CLUSTER="(.*)"/.exec(added)?.[1] ?? ''],
+    ...['--listen-client-urls', url, '--advertise-client-urls', url],
+    ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
+  ];
+  const program = new ProgramProcess({ command: await etcdProgram('etcd'), args });
+  program.spawn([]);
+  onTestFinished(() => program.kill().then(() => rm(directory, { recursive: true })));
+  await until('the learner', () => program.log.includes('serving client traffic') || undefined);
+  return url;
+}
 
 function failureWith(code: number, text: string) {
   return { code, stderr: expect.stringContaining(text) };
