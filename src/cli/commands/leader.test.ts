@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { type CommandResult, runCommand } from '../../../test/support/cli/command-run.ts';
 import { createIdentities, FakeServer } from '../../../test/support/server/fake-server.ts';
+import { MokvError } from '../../shared/errors.ts';
 
 let home: string;
 let server: FakeServer;
@@ -35,6 +36,18 @@ it.each([
   ['leader step-down -q', ''],
 ])('%s', async (line, stdout) => {
   expect(await mokv(line)).toEqual({ exit: 0, stdout, stderr: '' });
+});
+
+it('succeeds in a transfer to the leader, but not to another rejected target', async () => {
+  server.answers.transferLeadership = () => {
+    throw new MokvError('INVALID_ARGUMENT', 'rejected');
+  };
+  expect(await mokv('leader transfer n1')).toEqual({
+    exit: 0,
+    stdout: 'n1 leads\n',
+    stderr: 'mokv: n1 is already the leader\n',
+  });
+  expect(await mokv('leader transfer n2')).toMatchObject({ exit: 2, stdout: '' });
 });
 
 it('shows no leader during an election', async () => {

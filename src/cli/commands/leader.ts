@@ -1,8 +1,9 @@
+import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
 import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../framework/command-context.ts';
-import { printResult } from '../framework/output/output.ts';
+import { printNote, printResult } from '../framework/output/output.ts';
 
 export const command: GroupDeclaration = {
   sentence: 'Show or change the cluster leader.',
@@ -45,8 +46,13 @@ async function showLeader(run: Run): Promise<void> {
 }
 
 async function transferLeadership(run: Run, target?: string): Promise<void> {
-  const id = await withClient(run, (client, call) =>
-    client.cluster.transferLeadership(target, call),
+  const id = await withClient(run, ({ cluster }, call) =>
+    cluster.transferLeadership(target, call).catch(async (error: unknown) => {
+      const isRejected = error instanceof MokvError && error.code === 'INVALID_ARGUMENT';
+      if (!isRejected || (await cluster.leaderStatus(call)).leaderId !== target) throw error;
+      await printNote(run, `${target} is already the leader`);
+      return target;
+    }),
   );
   await printResult(run, { text: `${escapeLine(id)} leads`, record: { id } });
 }

@@ -156,11 +156,11 @@ export async function untilVoters(node: NodeProcess, names: readonly string[]): 
   });
 }
 
-/** Makes `id` the leader. A bare transfer fails if an election has already done so. */
+/** Makes `id` the leader. */
 export async function makeLeader(via: NodeProcess, id: string): Promise<void> {
   await until(`${id} to lead`, async () => {
-    const { code, stderr } = await via.run(['leader', 'transfer', id]);
-    return code === 0 || stderr.includes(`${id} is already the leader`) || undefined;
+    const { code } = await via.run(['leader', 'transfer', id]);
+    return code === 0 || undefined;
   });
 }
 

@@ -44,9 +44,13 @@ export abstract class CannedServices {
       respond(kvService.getServers, () => ({ servers: this.servers })),
       respond(healthService.check, () => ({ status: this.isReady ? SERVING : NOT_SERVING })),
       respond(clusterService.status, () => completeStatus(this.status)),
-      respond(clusterService.transferLeadership, ({ targetId }) => ({
-        leaderId: targetId || 'n2',
-      })),
+      respond(
+        clusterService.transferLeadership,
+        (request) =>
+          this.answers.transferLeadership?.(request as never) ?? {
+            leaderId: request.targetId || 'n2',
+          },
+      ),
       ...this.#record(clusterService, [
         'addMember',
         'promoteMember',
