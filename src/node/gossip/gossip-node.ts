@@ -243,6 +243,11 @@ export class GossipNode {
     this.#input((now) => this.#gossip.forceLeave(name, { prune }, now));
   }
 
+  /** Removes a failed or left member from this node's list only. It reappears if it comes back. */
+  prune(name: string): void {
+    this.#guardedInput((now) => this.#gossip.prune(name, now));
+  }
+
   /** Sends an event to all members, including this node. Throws INVALID_ARGUMENT if the event is too large. */
   userEvent(event: Omit<UserEvent, 'type' | 'ltime'>): void {
     this.#input((now) => this.#gossip.userEvent(event, now));

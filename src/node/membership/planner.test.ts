@@ -3,7 +3,7 @@ import { leaderStatus, poolMember } from '../../../test/support/raft/leader-stat
 import type { Member, MemberStatus } from '../gossip/core/output.ts';
 import type { Server } from '../raft/membership/configuration.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
-import { type ClusterView, nextStep } from './planner.ts';
+import { type ClusterView, membersToPrune, nextStep } from './planner.ts';
 
 /** A leader's situation. Servers are written as `n1`, a non-voter as `(n2)` and a staging one as `(n2^)`. */
 interface Situation extends Partial<Pick<ClusterView, 'members' | 'invited' | 'verified'>> {
@@ -145,6 +145,29 @@ describe('invited nodes', () => {
     ],
     ['are otherwise remembered', { invited: absentees.slice(1) }, undefined],
   ]);
+});
+
+describe('a removed member', () => {
+  const removed = { removedMembers: new Map([['n2', 5]]) };
+  const failed = [node('n2', {}, 'failed')];
+  const asked = [node('n2', { join: 't' }, 'failed')];
+  it.each<[string, Situation, string[]]>([
+    ['is pruned once it has failed', { members: failed }, ['n2']],
+    ['is pruned once it has left', { members: [node('n2', {}, 'left')] }, ['n2']],
+    ['stays while it is alive', { members: [node('n2')] }, []],
+    ['stays while it is leaving', { members: [node('n2', {}, 'leaving')] }, []],
+    ['stays if it has been added again', { members: failed, servers: nonVoter }, []],
+    ['stays if it is invited back', { members: failed, invited: ['n2'] }, []],
+    ['stays if it has asked to join', { members: asked }, []],
+    [
+      'is pruned if it has asked in vain',
+      { members: asked, status: { ...removed, expelled: new Set(['n2']) } },
+      ['n2'],
+    ],
+    ['is not confused with one that was never added', { members: failed, status: {} }, []],
+  ])('%s', (_, situation, ids) => {
+    expect(membersToPrune(viewOf({ servers: absent, status: removed, ...situation }))).toEqual(ids);
+  });
 });
 
 it('skips the steps that are not due', () => {

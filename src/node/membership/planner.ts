@@ -14,7 +14,7 @@ import type { ConfigurationChange } from '../raft/membership/membership.ts';
 import type { PeerStatus, RaftStatus } from '../raft/status.ts';
 import { memberState } from '../raft/voter-health.ts';
 import { findDeadServer } from './dead-server.ts';
-import { isNewMember, type JoinRequest, joinRequests } from './member-tags.ts';
+import { isNewMember, type JoinRequest, joinRequests, joinTokenOf } from './member-tags.ts';
 
 const limits = {
   /**
@@ -74,6 +74,23 @@ interface Plan extends ClusterView {
 export function nextStep(view: ClusterView, isDue: (step: Step) => boolean): Step | undefined {
   if (!view.status.acceptsChange) return undefined;
   return wantedSteps({ ...view, requests: joinRequests(view.members) }).find(isDue);
+}
+
+/**
+ * Returns the removed members that are down and not on their way back. Every node prunes these from its own gossip list.
+ * A broadcast from the leader could be wrong about a node that the others can reach, and mark it as leaving.
+ */
+export function membersToPrune({
+  status: { removedMembers, expelled, configuration },
+  members,
+  invited,
+}: Pick<ClusterView, 'status' | 'members' | 'invited'>): ServerId[] {
+  const isJoining = (member: Member): boolean =>
+    invited.includes(member.name) || (!!joinTokenOf(member) && !expelled?.has(member.name));
+  return members
+    .filter(({ name }) => removedMembers?.has(name) && !serverOf(configuration, name))
+    .filter((one) => one.status === 'left' || (one.status === 'failed' && !isJoining(one)))
+    .map(({ name }) => name);
 }
 
 function* wantedSteps(plan: Plan): Generator<Step> {

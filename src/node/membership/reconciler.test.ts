@@ -41,6 +41,7 @@ class World {
     const pool = {
       members: () => [...this.members].map(([name, shown]) => memberOf(name, shown)),
       setTags: (shown: ReadonlyMap<string, string>) => void this.members.set(id, shown),
+      prune: (name: string) => void this.members.delete(name),
     };
     const membership = {
       verify: async (member: { readonly id: string; readonly address: string }) => {

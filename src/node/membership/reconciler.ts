@@ -12,7 +12,7 @@ import type { MemberChanges, VerifiedMember } from './member-changes.ts';
 import { isInOtherCluster, joinTokenOf } from './member-tags.ts';
 import { type GossipPool, type NodeTags, OwnTags } from './own-tags.ts';
 import type { PendingVoters } from './pending-voters.ts';
-import { type ClusterView, nextStep, type Step } from './planner.ts';
+import { type ClusterView, membersToPrune, nextStep, type Step } from './planner.ts';
 
 const limits = {
   pollMs: 250,
@@ -33,7 +33,7 @@ const auditMethods: Partial<Record<Step['type'], string>> = {
 export interface ReconcilerOptions {
   readonly id: string;
   readonly tags: NodeTags;
-  readonly pool: GossipPool;
+  readonly pool: GossipPool & { prune(name: string): void };
   readonly raft: () => RaftStatus;
   readonly membership: Pick<MemberChanges, 'verify' | 'changeNow'>;
   readonly pendingVoters: Pick<PendingVoters, 'names' | 'remove'>;
@@ -73,12 +73,14 @@ export class MembershipReconciler {
   }
 
   #poll(): void {
-    const { pool, raft } = this.#options;
+    const { pool, raft, pendingVoters } = this.#options;
     const status = raft();
     // Names in other clusters may collide with ours.
     const members = pool.members().filter((one) => !isInOtherCluster(one, status.cluster?.id));
     const now = performance.now();
     this.#tags.update(members, status);
+    for (const id of membersToPrune({ status, members, invited: pendingVoters.names }))
+      pool.prune(id);
     this.#observe(status.role === 'leader' ? members : [], now);
     while (status.role === 'leader' && this.#inProgress.size < limits.stepsMax) {
       const step = nextStep(this.#view(members, now), (one) => this.#isDue(one, now));

@@ -40,6 +40,7 @@ export function buildRaftStatus(state: RaftState, now: number): RaftStatus {
     isRemoved: isRemovedMember(state),
     missingCommit: isMissingCommit(state) ? persistence.heardCommit?.index : undefined,
     holdsLostEntries: holdsLostEntries(state),
+    removedMembers: state.removedMembers,
     expelled: state.expelled,
     addressToProbe: addressToProbe(state),
     cluster: knownCluster(state),
@@ -190,6 +191,8 @@ export interface RaftStatus extends LocalFreshness {
   readonly missingCommit?: number | undefined;
   /** Whether the node has committed entries that the cluster has lost (rollback.ts). */
   readonly holdsLostEntries?: boolean;
+  /** Members whose removal is committed, with an upper bound on its index. */
+  readonly removedMembers?: ReadonlyMap<ServerId, number>;
   /** Members that an operator removed. They may join again only when an operator adds them. */
   readonly expelled?: ReadonlySet<ServerId>;
   /**

@@ -26,6 +26,10 @@ export class Pool {
     this.setTags(this.own.tags);
   }
 
+  prune(name: string): void {
+    this.seen.delete(name);
+  }
+
   leave(): void {
     this.own = { ...this.own, status: 'left' };
   }

@@ -107,6 +107,32 @@ it('gossip force-leave sends the request', async () => {
   ]);
 });
 
+describe('gossip force-leave of a name that is not in the pool', () => {
+  beforeEach(() => {
+    server.pool = { nodeId: 'n1', members: [n1, { ...n2, name: 'berlin' }] };
+    server.status = { servers: [{ id: 'n1' }, { id: 'n7' }] };
+    server.answers.forceLeave = () => {
+      throw new MokvError('NOT_FOUND', 'not in the gossip pool');
+    };
+  });
+
+  it('succeeds, and points out a possible typo', async () => {
+    expect(await mokv('gossip force-leave berlim --prune')).toEqual({
+      exit: 0,
+      stdout: 'OK\n',
+      stderr:
+        'mokv: "berlim" is not in the gossip pool; nothing to do\nhint: did you mean berlin?\n',
+    });
+  });
+
+  it('fails if it still counts toward the quorum', async () => {
+    expect(await mokv('gossip force-leave n7')).toMatchObject({
+      exit: 3,
+      stderr: expect.stringContaining('mokv member remove n7'),
+    });
+  });
+});
+
 it('gossip rtt prints milliseconds', async () => {
   expect((await mokv('gossip rtt n2')).stdout).toBe('1.3ms\n');
   expect((await mokv('gossip rtt n2 n3 -j')).stdout).toBe('{"rtt_ms":1.25}\n');

@@ -1,9 +1,12 @@
 import { MokvError } from '../../../shared/errors.ts';
+import { advice, sh } from '../../../shared/text/hint.ts';
+import { nearestName } from '../../../shared/text/nearest-name.ts';
 import { formatRtt } from '../../../shared/text/quantity.ts';
+import { quoted } from '../../../shared/text/quoted.ts';
 import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
-import { printListing, printResult } from '../../framework/output/output.ts';
+import { printListing, printResult, printWarning } from '../../framework/output/output.ts';
 import { keysCommand } from './keys.ts';
 import { eventCommand, eventsCommand, queryCommand } from './messages.ts';
 import { poolCells, poolColumns, poolMemberSchema, poolRecord } from './pool-member.ts';
@@ -44,6 +47,8 @@ export const command: GroupDeclaration = {
     'force-leave': defineCommand({
       sentence: 'Mark a failed member as left and remove it from the cluster.',
       examples: ['mokv gossip force-leave n3', 'mokv gossip force-leave n3 --prune'],
+      notes: `Succeeds if the member is already gone. A removed node is pruned automatically
+once it is down.`,
       exitCodes: [0, 2, 3, 4, 5, 6, 7],
       arguments: [argument('<name>', 'name of the member')],
       flags: forceLeaveFlags,
@@ -99,7 +104,24 @@ async function joinPool(run: Run, addrs: string[]): Promise<void> {
 
 async function forceLeave(run: Run<typeof forceLeaveFlags>, name: string): Promise<void> {
   const prune = run.options.prune ?? false;
-  await withClient(run, ({ gossip }, call) => gossip.forceLeave(name, prune, call));
+  await withClient(run, async ({ gossip, cluster }, call) => {
+    try {
+      await gossip.forceLeave(name, prune, call);
+    } catch (error) {
+      if (!(error instanceof MokvError && error.code === 'NOT_FOUND')) throw error;
+      // A node that restarts while a member is down does not learn of it through gossip.
+      if ((await cluster.status(call)).servers.some(({ id }) => id === name)) {
+        throw new MokvError('NOT_FOUND', `${name} is in the cluster but not in the gossip pool`, {
+          hint: advice`to remove it, run: ${sh`mokv member remove ${name}`}`,
+          cause: error,
+        });
+      }
+      const names = (await gossip.members(call)).members.map((member) => member.name ?? '');
+      const nearest = nearestName(name, names);
+      const hint = nearest && `did you mean ${nearest}?`;
+      await printWarning(run, `${quoted(name)} is not in the gossip pool; nothing to do`, hint);
+    }
+  });
   await printResult(run, { text: 'OK', record: { name, pruned: prune } });
 }
 

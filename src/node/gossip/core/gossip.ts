@@ -44,7 +44,7 @@ import {
   retrySeeds,
 } from './serf/join.ts';
 import { announceStop, beginLeave, continueLeave, forceLeave } from './serf/leave.ts';
-import { memberUpdated, reapMembers, toMember } from './serf/members.ts';
+import { eraseMember, memberUpdated, reapMembers, toMember } from './serf/members.ts';
 import { moveTo } from './serf/move.ts';
 import { finishVote, repeatClaim } from './serf/name-conflict.ts';
 import { closeQuery, keyQueries, type QueryRequest, startQuery } from './serf/queries.ts';
@@ -151,6 +151,14 @@ export class Gossip {
   forceLeave(name: string, options: { readonly prune: boolean }, now: number): void {
     advanceClock(this.#state, now);
     forceLeave(this.#state, name, options.prune);
+  }
+
+  /** Removes a failed or left member from this node's list, without telling the others. */
+  prune(name: string, now: number): void {
+    advanceClock(this.#state, now);
+    const member = this.#state.members.get(name);
+    const isDown = member?.status === 'failed' || member?.status === 'left';
+    if (isDown && name !== this.#state.name) eraseMember(this.#state, member);
   }
 
   /** Throws INVALID_ARGUMENT if the encoded tags exceed 512 bytes. */

@@ -104,6 +104,17 @@ describe('forceLeave', () => {
   });
 });
 
+describe('prune', () => {
+  it('forgets only a member that is down, tells nobody, and lets it return', () => {
+    const core = new GossipCore().receive(alive(2), alive(3), dead('n2', 'n3')).forget();
+    for (const name of ['n2', 'n3', 'n9']) core.call((now) => core.gossip.prune(name, now));
+    core.advance(200);
+    expect([core.statusOf('n2'), core.statusOf('n3')]).toEqual([undefined, 'alive']);
+    expect(core.sentOf('leaveIntent')).toEqual([]);
+    expect(core.receive({ ...alive(2), incarnation: 9 }).statusOf('n2')).toBe('alive');
+  });
+});
+
 describe('intents about unknown nodes', () => {
   it('are buffered, keeping the newest per node', () => {
     const state = emptyState();
