@@ -30,9 +30,9 @@ const table: readonly (readonly [
       nodes: { n1: status },
     },
     [
-      "critical|there is no leader: reads and writes are unavailable|term 7, 1 of 3 voters in contact, 2 needed; unreachable: n2, n3|n1 may be cut off, so first run 'mokv doctor' on n2, n3; if they are stopped, start them with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover",
-      "warning|n2, a voter, is unreachable|no response from 10.0.0.2:8400|n1 may be cut off, so first run 'mokv doctor' on n2; if it is stopped, start it with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n2",
-      "warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n3",
+      "critical|there is no leader: reads and writes are unavailable|term 7, 1 of 3 voters in contact, 2 needed; unreachable: n2, n3|n1 may be cut off, so first run 'mokv doctor' on n2, n3; if they are stopped, start them with their data; if the data is permanently lost, stop a node that still has its data and run: mokv data recover",
+      "warning|n2, a voter, is unreachable|no response from 10.0.0.2:8400|n1 may be cut off, so first run 'mokv doctor' on n2; if it is stopped, start it with its data; if its machine is permanently lost: once there is a leader, mokv member remove n2",
+      "warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with its data; if its machine is permanently lost: once there is a leader, mokv member remove n3",
     ],
   ],
   [
@@ -59,7 +59,7 @@ const table: readonly (readonly [
       nodes: { n1: status, n2: node(2) },
     },
     [
-      'warning|n3, a voter, is unreachable|no response for 9.4s at 10.0.0.3:8400, though gossip lists it as alive|restart n3 with --bootstrap=false; if its machine is permanently lost: mokv member remove n3',
+      'warning|n3, a voter, is unreachable|no response for 9.4s at 10.0.0.3:8400, though gossip lists it as alive|restart n3; if its machine is permanently lost: mokv member remove n3',
       'warning|one more failure will cause a loss of quorum|2 of 3 voters in contact, 2 needed; unreachable: n3|fix n3 first, and do not stop another voter until this succeeds: mokv wait --nodes 3',
     ],
   ],
@@ -81,9 +81,9 @@ const table: readonly (readonly [
       nodes: { n1: status, n2: node(2, { blank: true }) },
     },
     [
-      "critical|there is no leader: reads and writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with --bootstrap=false; if the data is permanently lost, stop a node that still has its data and run: mokv data recover",
+      "critical|there is no leader: reads and writes are unavailable|term 7, 1 of 3 voters can vote, 2 needed; not-voting: n2; unreachable: n3|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with its data; if the data is permanently lost, stop a node that still has its data and run: mokv data recover",
       'warning|n2, a voter, has lost its disk and cannot vote|the node started with an empty disk; the leader re-adds it automatically if it joins through gossip|once there is a leader, mokv member remove n2 -y && mokv member add n2 10.0.0.2:8400',
-      "warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with --bootstrap=false; if its machine is permanently lost: once there is a leader, mokv member remove n3",
+      "warning|n3, a voter, is unreachable|no response from 10.0.0.3:8400|n1 may be cut off, so first run 'mokv doctor' on n3; if it is stopped, start it with its data; if its machine is permanently lost: once there is a leader, mokv member remove n3",
     ],
   ],
   [

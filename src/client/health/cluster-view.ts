@@ -15,7 +15,7 @@ const limits = {
 type Status = mokv.v1.StatusResponse;
 
 /** Gossip tags that mokv nodes advertise. */
-const tags = { rpcAddress: 'rpc_addr', version: 'mokv', commit: 'commit' } as const;
+const tags = { rpcAddress: 'rpc_addr', version: 'mokv', commit: 'commit', disk: 'disk' } as const;
 
 /** Reports from the leader, the gossip pool and each node, collected at roughly the same time. */
 export interface ClusterView {
@@ -101,6 +101,11 @@ export function rpcAddressOf(member: mokv.v1.IPoolMember): string | undefined {
 /** Returns a gossip member's advertised mokv build. The fields are empty if it does not run mokv. */
 export function buildOf(member: mokv.v1.IPoolMember | undefined): Build {
   return { version: member?.tags?.[tags.version] ?? '', commit: member?.tags?.[tags.commit] ?? '' };
+}
+
+/** Whether the member had the disk-full alarm when it last gossiped. */
+export function hadFullDisk({ pool }: ClusterView, id: string): boolean {
+  return pool?.members.find(({ name }) => name === id)?.tags?.[tags.disk] === 'full';
 }
 
 /** Returns the node's own diagnosis of why it cannot join its cluster. */

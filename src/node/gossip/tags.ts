@@ -26,6 +26,8 @@ export const gossipTags = {
   contents: 'contents',
   /** The node's memory budget (member-memory.ts). */
   memory: 'memory',
+  /** `full` while the node has the disk-full alarm. Peers keep the tags of a failed member, so this explains its exit. */
+  disk: 'disk',
   /** Set by managed members: digests of their access rules and gossip keys (managed/shared-state.ts). */
   policy: 'policy',
   keys: 'keys',

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { leaderStatus } from '../../../test/support/raft/leader-status.ts';
 import { encodeTags } from '../gossip/core/codec/tags.ts';
 import { gossipTags } from '../gossip/tags.ts';
 import { OwnTags } from './own-tags.ts';
@@ -25,4 +26,15 @@ it("fits a leader's tags in a gossip message, with the longest pod name that the
   const own = new OwnTags({ id: 'n1', pool: { members: () => [], setTags }, tags });
   for (const digit of '12345678') own.acknowledge(digit.repeat(12));
   expect(published).toContain('8'.repeat(12));
+});
+
+it('advertises a full disk for as long as it lasts', () => {
+  const published: (string | undefined)[] = [];
+  const setTags = (own: ReadonlyMap<string, string>): void => void published.push(own.get('disk'));
+  let isFull = false;
+  const tags = { rpcAddress: 'n1:8400', joinToken: undefined, isDiskFull: () => isFull };
+  const own = new OwnTags({ id: 'n1', pool: { members: () => [], setTags }, tags });
+  for (isFull of [false, true, true, false])
+    own.update([], { ...leaderStatus('n1', ['n1']), cluster: undefined });
+  expect(published).toEqual(['full', undefined]);
 });

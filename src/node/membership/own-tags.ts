@@ -30,6 +30,7 @@ export interface NodeTags {
   readonly nonVoter?: boolean;
   /** Returns the `founding` tag, which is set until the node knows that the cluster exists. */
   readonly founding?: (() => string | undefined) | undefined;
+  readonly isDiskFull?: () => boolean;
   readonly clusterId?: string | undefined;
   readonly memory?: string;
   readonly backupSettings?: string | undefined;
@@ -45,6 +46,7 @@ export class OwnTags {
   readonly #pool: GossipPool;
   #tags: NodeTags;
   #joined: readonly string[] = [];
+  #isDiskFull = false;
 
   constructor({ id, pool, tags }: { id: string; pool: GossipPool; tags: NodeTags }) {
     this.#id = id;
@@ -71,7 +73,9 @@ export class OwnTags {
     const isDone = joinToken !== undefined && (hasJoined || joinedTokens(members).has(joinToken));
     const isFounded = founding !== undefined && founding() === undefined;
     const isSame = joined.length === this.#joined.length && cluster?.id === clusterId;
-    if (!isDone && !isFounded && isSame) return;
+    const isDiskFull = this.#tags.isDiskFull?.() ?? false;
+    if (!isDone && !isFounded && isSame && isDiskFull === this.#isDiskFull) return;
+    this.#isDiskFull = isDiskFull;
     this.#tags = {
       ...this.#tags,
       joinToken: isDone ? undefined : joinToken,
@@ -86,7 +90,11 @@ export class OwnTags {
       (this.#tags.clientAddress?.length ?? 0) - limits.clientAddressBytes,
       0,
     );
-    const count = limits.joinedTokensMax - Math.ceil(excessBytes / limits.tokenBytes);
+    // The disk tag takes the space of one token.
+    const count =
+      limits.joinedTokensMax -
+      Math.ceil(excessBytes / limits.tokenBytes) -
+      Number(this.#isDiskFull);
     this.#joined = joined.slice(-Math.max(count, 1));
     this.#pool.setTags(buildGossipTags(this.#tags, this.#joined));
   }
@@ -103,6 +111,7 @@ export function buildGossipTags(
     clusterId,
     memory,
     backupSettings,
+    isDiskFull,
   }: NodeTags,
   joined: readonly string[],
 ): ReadonlyMap<string, string> {
@@ -119,6 +128,7 @@ export function buildGossipTags(
   if (clusterId !== undefined) tags.set(gossipTags.cluster, clusterId);
   if (memory !== undefined) tags.set(gossipTags.memory, memory);
   if (backupSettings !== undefined) tags.set(gossipTags.backupSettings, backupSettings);
+  if (isDiskFull?.()) tags.set(gossipTags.disk, 'full');
   if (joined.length > 0) tags.set(gossipTags.joined, joined.join(','));
   return tags;
 }

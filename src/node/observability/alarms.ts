@@ -16,6 +16,8 @@ const severities = {
   'nothing-committed': 'critical',
   'disk-hangs': 'critical',
   'disk-slow': 'warning',
+  'disk-full': 'critical',
+  'disk-nearly-full': 'warning',
   'entries-not-delivered': 'warning',
   behind: 'warning',
   'contents-differ': 'critical',
@@ -41,6 +43,7 @@ export type AlarmKind = keyof typeof severities;
 const supersededBy: Partial<Record<AlarmKind, AlarmKind>> = {
   'store-nearly-full': 'store-full',
   'disk-slow': 'disk-hangs',
+  'disk-nearly-full': 'disk-full',
 };
 
 /**

@@ -65,6 +65,7 @@ export async function startGossip(
     joinToken,
     nonVoter: config.nonVoter,
     founding: () => foundingTagOf(parts),
+    isDiskFull: () => parts.alarms.raised.some(({ kind }) => kind === 'disk-full'),
     clusterId: status.cluster?.id,
     memory: encodeMemoryTag(config, parts.node.quota.own, parts.admission.exemption),
     backupSettings: formatSettingsTag(
@@ -211,7 +212,8 @@ function logAdvertised({ bindAddress, advertised }: NodeConfig, log: Logger): vo
 /** Records gossip joins, failures and leaves in the journal. */
 function recordPoolChange(journal: Journal, change: PoolChange): void {
   if (change.type === 'user' || change.type === 'update') return;
-  const { name, address } = change.member;
+  const { name, address, status } = change.member;
+  if (change.type === 'reap' && status === 'left') return;
   journal.record({ code: eventCodes[change.type], node: name, address });
 }
 

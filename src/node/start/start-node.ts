@@ -17,6 +17,7 @@ import { MemberChanges } from '../membership/member-changes.ts';
 import { retire } from '../membership/retire.ts';
 import { SeenCluster } from '../membership/seen-cluster.ts';
 import { pollAlarms } from '../observability/alarms.ts';
+import { diskAlarms } from '../observability/disk-alarms.ts';
 import { pollFileAlarms } from '../observability/file-alarms.ts';
 import { createMetrics } from '../observability/metrics.ts';
 import { Statistics } from '../observability/operation-statistics.ts';
@@ -337,6 +338,7 @@ function startObserving(shutdown: Shutdown, parts: NodeParts): Statistics {
     pollAlarms(alarms, () => [
       ...diagnose(node.status().raft),
       ...storeAlarms(node, config.memory),
+      ...diskAlarms(parts.reserve.space()),
     ]),
   );
   const statistics = new Statistics(

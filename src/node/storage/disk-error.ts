@@ -31,14 +31,17 @@ export function corrupt(path: string, problem: string, cause?: unknown): MokvErr
   });
 }
 
+/** A managed node remembers its peers. Seeds turn off the default bootstrap, and conflict with an explicit one. */
+export const resyncHint =
+  "a cluster member then resyncs its data (unless it is managed, add --start-join-addrs ADDR with another member's bind-addr, and remove any bootstrap setting)";
+
 /**
  * The hint warns against restoring an old copy of the directory: the node would lack the votes and entries it has
  * acknowledged since, so the cluster could lose writes. Starting empty is safe because the other members can detect
  * that the node has lost its state.
  */
 const startEmptyHint =
-  'move the data directory away and start empty (never from an old copy); for a cluster member, use ' +
-  "--bootstrap=false --start-join-addrs ADDR (another member's bind-addr) to resync its data; " +
+  `move the data directory away and start empty (never from an old copy); ${resyncHint}; ` +
   "for a single node, start once with --bootstrap, then run 'mokv snapshot restore FILE'";
 
 /** Whether the error means that the path does not exist. */

@@ -7,7 +7,7 @@ const mib = 2 ** 20;
 const zfs = 0x2fc12fc1;
 
 function disk(dev: number, mebibytes: number, type = 1): FileSystem {
-  return { dev, type, bsize: mib, blocks: mebibytes, bavail: 0 };
+  return { dev, type, bsize: mib, blocks: mebibytes, bavail: 0, files: 0, ffree: 0 };
 }
 
 it.each([

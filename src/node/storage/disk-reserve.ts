@@ -14,13 +14,19 @@ const limits = {
 /** The statfs `type` of ZFS, whose file systems report different sizes but share one pool. */
 const zfs = 0x2fc12fc1;
 
-export interface FileSystem extends Pick<StatsFs, 'type' | 'bsize' | 'blocks' | 'bavail'> {
+export interface FileSystem
+  extends Pick<StatsFs, 'type' | 'bsize' | 'blocks' | 'bavail' | 'files' | 'ffree'> {
   readonly dev: number;
 }
 
 export interface DiskSpace {
   readonly bytes: number;
   readonly freeBytes: number;
+  readonly inodes: number;
+  readonly freeInodes: number;
+  /** The space reserved for the Raft log. */
+  readonly logBytes: number;
+  readonly snapshotBytes: number;
 }
 
 /**
@@ -54,7 +60,14 @@ export class DiskReserve {
     }
     const disk = this.#latest;
     if (!disk?.blocks) return undefined;
-    return { bytes: sizeOf(disk), freeBytes: disk.bavail * disk.bsize };
+    return {
+      bytes: sizeOf(disk),
+      freeBytes: disk.bavail * disk.bsize,
+      inodes: disk.files,
+      freeInodes: disk.ffree,
+      logBytes: reservedBytes(disk, disk, 0),
+      snapshotBytes: this.snapshotBytes(),
+    };
   }
 
   async #sample(): Promise<void> {

@@ -40,7 +40,8 @@ describe('the suggested fix in a three-node cluster', () => {
     const { remedy } = await finding('n3, a voter, is unreachable');
     const key = join(home, 'other.key');
     await writeFile(key, Buffer.alloc(32, 7).toString('base64'), { mode: 0o600 });
-    nodes[2] = nodeNamed('n3').with(flagsIn(remedy), '--gossip-key-file', key);
+    expect(remedy).toMatch(/^restart n3;/);
+    nodes[2] = nodeNamed('n3').with('--gossip-key-file', key);
     nodeNamed('n3').spawn();
     await finding('n3 has the wrong gossip key');
     await until(
@@ -66,7 +67,7 @@ describe('the suggested fix in a three-node cluster', () => {
     expect(code).toBe(74);
     await write('c');
     await rename(join(home, 'n1'), join(home, 'n1.damaged'));
-    const [flags = ''] = /--bootstrap=false --start-join-addrs ADDR/.exec(hint) ?? [];
+    const [flags = ''] = /--start-join-addrs ADDR/.exec(hint) ?? [];
     const seed = `127.0.0.1:${nodeNamed('n2').ports.gossip}`;
     await restart('n1', flags.replace('ADDR', seed));
     await expectHealthy();

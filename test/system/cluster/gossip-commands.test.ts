@@ -174,7 +174,7 @@ describe('the operator of a three-node gossip cluster', () => {
       const roles = await rolesOf(nodes[0]);
       return Object.keys(roles).length === 2 || undefined;
     });
-    await events.printed('"leave"');
+    await events.printed('"reap"');
     const { stdout } = await events.end('SIGINT');
     const seen = stdout
       .trimEnd()
@@ -182,6 +182,7 @@ describe('the operator of a three-node gossip cluster', () => {
       .map((line) => JSON.parse(line));
     expect(seen.filter(({ member }) => member?.name === 'n3')).toEqual([
       { time_ms: expect.any(Number), type: 'leave', member: expect.any(Object) },
+      { time_ms: expect.any(Number), type: 'reap', member: expect.any(Object) },
     ]);
     expect(await nodes[0].run(['wait', '--leader'])).toMatchObject({ code: 0 });
   });
@@ -202,9 +203,7 @@ describe('the operator of a three-node gossip cluster', () => {
         evidence: expect.stringContaining('1 of 2 voters in contact, 2 needed; unreachable: n2'),
         code: 'no-leader',
         subjects: [],
-        remedy: expect.stringMatching(
-          /on n2; .* start it with --bootstrap=false; .*mokv data recover$/,
-        ),
+        remedy: expect.stringMatching(/on n2; .* start it with its data; .*mokv data recover$/),
       },
     });
     expect(await nodes[0].run(['leave', '-y', '--timeout', '2s'])).toMatchObject({ code: 6 });

@@ -188,10 +188,12 @@ groups:
           runbook: docs/running/alerts.md#mokvheapnearlyfull
 
       # Fires if free space is below both 10% and 5 GiB, or cannot hold the next snapshot and the log leading up to it.
+      # The alarm also counts history and inodes.
       - alert: MokvDiskNearlyFull
         expr: |
           mokv_disk_available_bytes < clamp_max(mokv_disk_size_bytes / 10, 5 * 1024 ^ 3)
             or mokv_disk_available_bytes < 2 * mokv_store_bytes
+            or mokv_disk_available_bytes and ignoring (kind, severity) mokv_alarms{kind="disk-full"} > 0
         for: 5m
         labels:
           severity: critical

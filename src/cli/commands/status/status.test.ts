@@ -216,6 +216,7 @@ it('has the same numbers in JSON', () => {
         "id": null,
         "version": 1,
       },
+      "disk": null,
       "election_timeout_ms": 1000,
       "findings": [],
       "hold": null,

@@ -12,6 +12,7 @@ import {
   headlinesOf,
 } from '../../../client/health/assess.ts';
 import { backupAge } from '../../../client/health/findings/backups.ts';
+import { formatDisk } from '../../../client/health/findings/space.ts';
 import { describeHolders, versionHoldOf } from '../../../client/health/findings/version-hold.ts';
 import { roleOf } from '../../../client/health/members.ts';
 import { quorumRecord, toleranceText } from '../../../client/health/quorum.ts';
@@ -69,6 +70,7 @@ export function formatStatus(status: mokv.v1.StatusResponse, assessment: Assessm
     quorum: toleranceText(assessment),
     log: logText(status),
     store: storeText(status),
+    disk: formatDisk(status) || [],
     load: `${status.operationsPerSecond} ops/s, memory ${formatBytes(status.rssBytes)}`,
     ...usageFields(status),
     certificate: [certificateText(status, now), ...rejections],
@@ -118,6 +120,7 @@ export function statusRecord(status: mokv.v1.StatusResponse, assessment: Assessm
       revision: status.revision,
       compacted_revision: status.compactedRevision,
     },
+    disk: status.diskBytes ? { bytes: status.diskBytes, free_bytes: status.diskFreeBytes } : null,
     ...usageRecord(status),
     certificate_expiry_ms: status.certificateExpiryMs,
     certificates: activeCertificates(status).map(({ use, subject, validFromMs, expiryMs }) => ({
@@ -284,6 +287,7 @@ function statusSchema(parts: SchemaParts) {
         .number()
         .describe('last compacted revision; this node has the history of all later revisions'),
     }),
+    disk: diskSchema(parts),
     ...usageSchemas(parts),
     certificate_expiry_ms: unixMs,
     certificates: z
@@ -317,6 +321,13 @@ function statusSchema(parts: SchemaParts) {
     servers: z.array(addressedSchema.extend({ voter: z.boolean(), state: parts.stateSchema })),
     findings: parts.findingsSchema,
   });
+}
+
+function diskSchema({ z }: SchemaParts) {
+  return z
+    .object({ bytes: z.number(), free_bytes: z.number() })
+    .nullable()
+    .describe("the data directory's file system; null if unknown");
 }
 
 function holdSchema({ z }: SchemaParts) {

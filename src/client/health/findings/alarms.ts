@@ -1,5 +1,5 @@
 import { type Findings, type HealthContext, idsOf } from '../finding.ts';
-import { formatLargestFolders } from './space.ts';
+import { formatFreeSpace, formatLargestFolders } from './space.ts';
 
 /** Converts node alarms to findings. Nodes that report the same alarm share a finding. */
 export function* alarmFindings({ nodes, members, status }: HealthContext): Findings {
@@ -26,7 +26,7 @@ export function* alarmFindings({ nodes, members, status }: HealthContext): Findi
       subjects: subject && idsOf(members).includes(subject) ? [subject] : reporters,
       what: `${reporters.join(', ')}: ${message}${folders}`,
       brief: message ?? '',
-      evidence: `${kind} alarm, active since ${since.toISOString()}`,
+      evidence: `${kind} alarm, active since ${since.toISOString()}${formatFreeSpace(kind, nodes, reporters)}`,
       fix: remedy ?? '',
       check: 'alarms',
     };

@@ -27,6 +27,14 @@ it('finds nothing if hashes match or are missing', () => {
   expect(found({})).toEqual([]);
 });
 
+it('suggests no flags for a managed member', () => {
+  const nodes = new Map([['n1', mokv.v1.StatusResponse.create({ managed: true })]]);
+  const hashes = new Map(Object.entries({ n1: 'bb', n2: 'aa', n3: 'aa' }));
+  expect(assess({ ...view, nodes, hashes }).findings[0]?.fix).toMatch(
+    /; then start n1 with an empty data-dir$/,
+  );
+});
+
 it('reports a diverged node and suggests a backup before resetting it', () => {
   expect(found({ n1: 'bb', n2: 'aa', n3: 'aa' })).toMatchObject([
     {

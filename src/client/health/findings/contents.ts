@@ -36,10 +36,13 @@ export function backupAndWipeFix(facts: HealthContext, id: string): string {
   return `${backupFix(facts, id)}; then ${wipeFix(facts, id)}`;
 }
 
-export function wipeFix({ pool }: HealthContext, id: string): string {
+export function wipeFix({ pool, nodes, status }: HealthContext, id: string): string {
+  const start = `start ${id} with an empty data-dir`;
+  const isManaged = nodes.get(id)?.managed;
+  // A managed member remembers its peers, and never bootstraps by default.
+  if (isManaged && status.servers.some((server) => server.id === id)) return start;
   const others =
     pool?.members.filter(({ name, status }) => name !== id && status === 'alive') ?? [];
   const seed = others.find(({ name }) => name === pool?.nodeId)?.addr ?? others[0]?.addr;
-  const flags = `--bootstrap=false ${sh`--start-join-addrs=${seed ?? 'HOST:PORT'}`}`;
-  return `start ${id} with an empty data-dir and ${flags}`;
+  return `${start} and ${isManaged ? '' : '--bootstrap=false '}${sh`--start-join-addrs=${seed ?? 'HOST:PORT'}`}`;
 }

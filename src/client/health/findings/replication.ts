@@ -5,7 +5,12 @@ import { isLoopback, parseHostPort } from '../../../shared/net/host-port.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { count, entriesText, formatShortDuration } from '../../../shared/text/quantity.ts';
 import { isUnresolved } from '../../connection/connection-failure.ts';
-import { isLeaderUnreachable, joinAlarmOf, unreachableFromClient } from '../cluster-view.ts';
+import {
+  hadFullDisk,
+  isLeaderUnreachable,
+  joinAlarmOf,
+  unreachableFromClient,
+} from '../cluster-view.ts';
 import { type Finding, type Findings, type HealthContext, idsOf } from '../finding.ts';
 import { isEmptyVoter, isVoter, type MemberRecord } from '../members.ts';
 import { healthyVotersText, promotionNotes, quorumSeverity, speaksForQuorum } from '../quorum.ts';
@@ -83,7 +88,7 @@ function explainState(facts: HealthContext, member: MemberRecord): Details | und
   switch (state) {
     case 'unreachable':
       return {
-        evidence: describeUnresponsive(facts, member),
+        evidence: `${describeUnresponsive(facts, member)}${hadFullDisk(facts, id) ? '; it last reported a full disk' : ''}`,
         fix: `${staleRecordFix(member)}${reviveFix(facts, [id])}; if its machine is permanently lost: ${lostMachineFix(facts, member, `${when}${sh`mokv member remove ${id}`}`)}`,
       };
     case 'partitioned':
@@ -117,7 +122,7 @@ function explainState(facts: HealthContext, member: MemberRecord): Details | und
     case 'reconnecting':
       return { evidence, fix: wait };
     case 'stopping':
-      return { evidence: 'shutdown in progress', fix: restartFix([id]) };
+      return { evidence: 'shutdown in progress', fix: `restart ${id}` };
     default:
       return undefined;
   }
@@ -156,17 +161,17 @@ function describeUnresponsive({ status, failures }: HealthContext, member: Membe
 }
 
 /**
- * Returns the advice to restart nodes. Includes --bootstrap=false, because a bootstrap node that has lost its disk
- * would otherwise create a second cluster.
+ * A leader refills a node that has lost its disk, and stops it from bootstrapping. Without a leader, an empty node
+ * cannot vote and might create a second cluster, so the advice is to keep the data.
  */
-function restartFix(ids: readonly string[]): string {
-  return `restart ${ids.join(', ')} with --bootstrap=false`;
-}
-
 function reviveFix(facts: HealthContext, ids: readonly string[]): string {
-  if (speaksForQuorum(facts)) return restartFix(ids);
-  const [they, them] = ids.length > 1 ? ['they are', 'them'] : ['it is', 'it'];
-  return `${facts.status.nodeId} may be cut off, so first run 'mokv doctor' on ${ids.join(', ')}; if ${they} stopped, start ${them} with --bootstrap=false`;
+  const [they, them, their] =
+    ids.length > 1 ? ['they are', 'them', 'their'] : ['it is', 'it', 'its'];
+  const full = ids.filter((id) => hadFullDisk(facts, id));
+  const free = full.length > 0 ? `free disk space on ${full.join(', ')}, then ` : '';
+  const data = facts.status.role === 'leader' ? '' : ` with ${their} data`;
+  if (speaksForQuorum(facts)) return `${free}restart ${ids.join(', ')}${data}`;
+  return `${facts.status.nodeId} may be cut off, so first run 'mokv doctor' on ${ids.join(', ')}; if ${they} stopped, ${free}start ${them} with ${their} data`;
 }
 
 export function* quorumFindings(facts: HealthContext): Findings {

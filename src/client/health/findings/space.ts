@@ -39,6 +39,24 @@ export function formatLargestFolders(node: mokv.v1.StatusResponse | undefined): 
   return texts.length === 0 ? '' : `; largest folders: ${texts.join(', ')}`;
 }
 
+/** Returns the end of an alarm's evidence, which is empty unless the alarm is about disk space. */
+export function formatFreeSpace(
+  kind: unknown,
+  nodes: HealthContext['nodes'],
+  ids: readonly string[],
+): string {
+  if (kind !== 'disk-full' && kind !== 'disk-nearly-full') return '';
+  const byText = Map.groupBy(ids, (id) => formatDisk(nodes.get(id)));
+  return [...byText]
+    .map(([text, group]) => (text ? `; ${text} on ${group.join(', ')}` : ''))
+    .join('');
+}
+
+/** Returns '' if the node has not reported its disk. */
+export function formatDisk({ diskBytes, diskFreeBytes }: mokv.v1.IStatusResponse = {}): string {
+  return diskBytes ? `${formatBytes(diskFreeBytes ?? 0)} free of ${formatBytes(diskBytes)}` : '';
+}
+
 function nameOf({ prefix }: mokv.v1.IFolderUsage): string {
   return prefix ? quoted(prefix) : '(hidden)';
 }

@@ -14,6 +14,7 @@ import { Interval } from '../../runtime/interval.ts';
 import type { Logger } from '../../runtime/logger.ts';
 import type { PoolMember } from '../../server/administration/gossip-service.ts';
 import { writeDataFile } from '../../storage/directory.ts';
+import { resyncHint } from '../../storage/disk-error.ts';
 import {
   type Contents,
   type ContentsReport,
@@ -248,5 +249,5 @@ function hashMismatchAlarm(ids: readonly string[]) {
 }
 
 export function startEmptyHint(id: string): string {
-  return `stop ${id}, move its data-dir away, and start it with --bootstrap=false --start-join-addrs ADDR (another member's bind-addr)`;
+  return `stop ${id}, move its data-dir away, and start it empty; ${resyncHint}`;
 }

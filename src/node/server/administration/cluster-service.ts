@@ -25,7 +25,7 @@ import type { Readiness } from '../../observability/readiness.ts';
 import type { ResourceUsage } from '../../observability/resource-usage.ts';
 import type { NodeFreshness, PeerStatus } from '../../raft/status.ts';
 import { memberState } from '../../raft/voter-health.ts';
-import type { DiskReserve } from '../../storage/disk-reserve.ts';
+import type { DiskSpace } from '../../storage/disk-reserve.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { Caller } from '../access/caller.ts';
 import { type Actor, internal } from '../actor.ts';
@@ -49,7 +49,7 @@ export interface ClusterServiceOptions {
   readonly statistics: Statistics;
   readonly journal: Journal;
   readonly alarms: Alarms;
-  readonly reserve: Pick<DiskReserve, 'space'>;
+  readonly reserve: { space(): Pick<DiskSpace, 'bytes' | 'freeBytes'> | undefined };
   readonly gossip: { keyFingerprints(): string[] };
   readonly ownElectionTimeoutMs: number;
   readonly authorization: Pick<Authorization, 'activeRules' | 'policy'>;
@@ -218,7 +218,6 @@ function statusResponse(
   const { raft, appliedIndex, revision, keys, storeBytes } = node.status();
   const state = readiness.state();
   const audited = options.auditedPrefixes(user);
-  const disk = options.reserve.space();
   return {
     nodeId: node.id,
     version,
@@ -285,10 +284,14 @@ function statusResponse(
     backupCoverage: toCoverageMessage(options.coverage.current),
     auditedPrefixes: audited ? { reads: [...audited.reads], writes: [...audited.writes] } : null,
     space: node.hasStore ? spaceUsageFor(options, user) : null,
-    diskBytes: disk?.bytes ?? 0,
-    diskFreeBytes: disk?.freeBytes ?? 0,
+    ...toDiskFields(options),
     alarms: options.alarms.raised.map((alarm) => ({ ...alarm, subject: alarm.subject ?? '' })),
   };
+}
+
+function toDiskFields({ reserve }: ClusterServiceOptions): mokv.v1.IStatusResponse {
+  const { bytes = 0, freeBytes = 0 } = reserve.space() ?? {};
+  return { diskBytes: bytes, diskFreeBytes: freeBytes };
 }
 
 function countOperations(buckets: readonly StatisticsBucket[]): number {
