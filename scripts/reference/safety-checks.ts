@@ -53,7 +53,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
 
   // Trees
   'ambiguous-list': [
-    'Merging and replacing a [list](../using/trees.md#lists) differ, in `apply`, `copy -r`, `rename -r` or the prefixes of `run`',
+    'Merging and replacing a [list](../using/trees.md#lists) differ, in `apply`, `copy -r`, `rename -r` or the prefixes of `run`; or `copy -r` selects part of a list and would leave a gap',
     listFlags,
   ],
   'ambiguous-prefix': [
@@ -67,6 +67,10 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   'partial-rename': [
     '`revert` discards the keys that `rename` wrote without restoring the originals',
     '`--force`',
+  ],
+  'unused-exclude': [
+    'An `--exclude` of `copy -r` matches no key in either tree, as with `password` for `db/password`',
+    '`--allow-empty`',
   ],
 
   // Files

@@ -189,7 +189,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: 'diff',
-    summary: 'Show what apply would change, or compare two trees',
+    summary: 'Show what apply would change, or compare two keys or trees',
     group: 'Keys',
     readOnly: true,
     load: () => import('./commands/diff.ts'),

@@ -29,6 +29,7 @@ export const safetyChecks = {
   'ambiguous-prefix': 'refuse',
   'partial-export': 'refuse',
   'partial-rename': 'refuse',
+  'unused-exclude': 'refuse',
   'empty-backup': 'refuse',
 
   // Files

@@ -12,6 +12,14 @@ import { expiredKeyError } from './move-key.ts';
 import { changesValue, type Desired, type Plan, type PlannedChange, planWrites } from './plan.ts';
 import { inferLists, planRemovals, type RemovalOptions } from './plan-removals.ts';
 import { fitToCluster, readTarget } from './read-target.ts';
+import {
+  checkExclusions,
+  checkSplitLists,
+  compilePatterns,
+  findLeftOut,
+  noMatchError,
+  type Patterns,
+} from './select-keys.ts';
 
 const limits = {
   /** How much later than its source a copy may expire, because its TTL starts only when the write is applied. */
@@ -28,7 +36,8 @@ export interface Tree {
 interface Source extends Tree {
   /** The keys without a lease. */
   readonly items: readonly Item[];
-  readonly hasLeased: boolean;
+  /** All keys, including the leased ones. */
+  readonly keys: readonly string[];
   readonly readAtMs: number;
 }
 
@@ -47,7 +56,7 @@ export async function readSource(
   const all = await readAllItems(context, prefix, restriction);
   const readAtMs = steadyTimeMs();
   const items = await withoutLeased(context.reporter, [...all.values()]);
-  return { ...tree, items, hasLeased: items.length < all.size, readAtMs };
+  return { ...tree, items, keys: [...all.keys()], readAtMs };
 }
 
 function reportMissing({ reporter }: TreeContext, { prefix }: Tree): RestrictionListener {
@@ -79,6 +88,7 @@ export async function compareTrees(
   context: TreeContext,
   source: Source,
   target: Tree,
+  { match, exclude, allowEmpty }: Omit<CopyOptions, 'isRename'>,
 ): Promise<Plan> {
   const present = await readAllItems(context, target.prefix, reportMissing(context, target));
   // Fail if neither prefix has keys. Otherwise two misspelled prefixes would be reported as identical.
@@ -86,12 +96,40 @@ export async function compareTrees(
     throw new MokvError('NOT_FOUND', `no keys found under ${source.name} or ${target.name}`);
   }
   const desired = await toDesired(context, source, target);
-  const writes = planWrites(desired, present);
-  const { changes } = await planRemovals(context, desired, present, { prune: true });
-  return { changes: [...writes, ...changes], unchanged: desired.values.size - writes.length };
+  const options = { match, exclude, allowEmpty, prune: true, isRename: false };
+  return planSelected(context, { source, desired, present }, options);
 }
 
-export interface CopyOptions extends RemovalOptions {
+/** `desired` is the whole source, because a part of it may look like a list, or no longer like one. */
+async function planSelected(
+  context: TreeContext,
+  { source, desired, present }: { source: Source; desired: Desired; present: Map<string, Item> },
+  options: CopyOptions,
+): Promise<Plan> {
+  const { prune, mergeLists, isRename } = options;
+  const stored = [...present.values()];
+  const leftOut = findLeftOut(options, desired, stored);
+  const values = new Map([...desired.values].filter(([key]) => !leftOut?.has(key)));
+  const isEmpty = values.size === 0 && (!prune || stored.every(({ key }) => leftOut?.has(key)));
+  const trees = [source, { prefix: desired.prefix, keys: [...present.keys()] }];
+  if (leftOut && isEmpty) throw noMatchError(options, source.name, trees);
+  // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
+  // source key is deleted.
+  const writes = planWrites({ ...desired, values }, present, isRename);
+  const whole = { ...desired, lists: prune ? desired.lists : inferLists(desired) };
+  const removals = await planRemovals(context, whole, present, { ...options, leftOut });
+  const changes = [...writes, ...removals.changes];
+  const risks = [
+    ...(options.allowEmpty ? [] : checkExclusions(options, trees)),
+    ...(leftOut && !mergeLists ? checkSplitLists(desired.prefix, stored, changes, leftOut) : []),
+    ...removals.risks,
+  ];
+  return { changes, unchanged: values.size - writes.length, leftOut, risks };
+}
+
+export interface CopyOptions extends RemovalOptions, Patterns {
+  /** Whether an exclusion may match no key. */
+  readonly allowEmpty?: boolean | undefined;
   /** Whether the source keys will be deleted. */
   readonly isRename: boolean;
   readonly overwrite?: boolean | undefined;
@@ -109,7 +147,7 @@ export async function readCopySource(
   // An expired key exists until the leader deletes it.
   const items = source.items.filter(({ remainingMs }) => isRename || remainingMs !== 0);
   if (items.length > 0) return { ...source, items };
-  const other = source.hasLeased ? 'other ' : '';
+  const other = source.keys.length > source.items.length ? 'other ' : '';
   throw new MokvError('NOT_FOUND', `no ${other}keys found under ${tree.name}`);
 }
 
@@ -120,22 +158,15 @@ export async function planCopy(
   target: Tree,
   options: CopyOptions,
 ): Promise<Plan> {
-  const { isRename, overwrite, prune, ttl = true } = options;
+  const { overwrite, prune, ttl = true } = options;
   const expiryOf = (item: Item) => (ttl ? localExpiryOf(item, source.readAtMs) : undefined);
   const desired = await toDesired(context, source, target, expiryOf);
-  const present = await readTarget(context, desired, prune);
-  const all = planWrites(desired, present, true);
+  const keys = [...desired.values.keys()].filter(compilePatterns(options, target.prefix));
+  const present = await readTarget(context, target.prefix, keys, prune);
+  const plan = await planSelected(context, { source, desired, present }, options);
+  const all = planWrites(desired, present, true).filter(({ key }) => !plan.leftOut?.has(key));
   checkOverwrites(all, overwrite);
-  // A rename writes the destination key even if it already has the same value, to guarantee that it exists when the
-  // source key is deleted.
-  const writes = isRename ? all : planWrites(desired, present);
-  const lists = prune ? desired.lists : inferLists(desired);
-  const { changes, risks } = await planRemovals(context, { ...desired, lists }, present, options);
-  return {
-    changes: [...writes, ...changes],
-    unchanged: desired.values.size - writes.length,
-    risks,
-  };
+  return plan;
 }
 
 function localExpiryOf({ key, remainingMs }: Item, readAtMs: number): number | undefined {

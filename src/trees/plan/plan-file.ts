@@ -39,9 +39,10 @@ export async function planFile(
   const isWholeExport = file.expiries.size > 0 && !file.isPartial;
   if (isWholeExport) for (const list of inferLists(file)) file.lists.add(list);
   const desired = await fitToCluster(context, file);
+  const keys = [...desired.values.keys()];
   const stored = options.prune
-    ? await readTarget(context, desired, true)
-    : await readItems(context, [...desired.values.keys()]);
+    ? await readTarget(context, desired.prefix, keys, true)
+    : await readItems(context, keys);
   const written = planWrites(desired, stored);
   const removals = await planRemovals(context, desired, stored, options);
   // A directory has no files for markers, so their absence says nothing, unless it is empty.

@@ -16,6 +16,8 @@ export interface RemovalOptions {
   readonly replaceLists?: boolean | undefined;
   /** Keeps them. */
   readonly mergeLists?: boolean | undefined;
+  /** Keys to keep in any case. */
+  readonly leftOut?: ReadonlySet<string> | undefined;
 }
 
 /** Finds the lists in another tree or an export, neither of which declares them. */
@@ -37,9 +39,9 @@ export async function planRemovals(
   options: RemovalOptions,
 ): Promise<{ readonly changes: PlannedDeletion[]; readonly risks: Risk[] }> {
   const { values, lists } = desired;
-  const { prune, replaceLists, mergeLists } = options;
+  const { prune, replaceLists, mergeLists, leftOut } = options;
   const extra = prune ? stored : await readExtra(context, desired, stored, options);
-  const deletions = planPruning(values, extra);
+  const deletions = planPruning(values, extra).filter(({ key }) => !leftOut?.has(key));
   if (deletions.length === 0) return { changes: [], risks: [] };
   const [folders, numbered] = [
     new Set(values.keys().flatMap(foldersOf)),

@@ -9,6 +9,8 @@ export interface Plan {
   readonly changes: readonly PlannedChange[];
   /** The number of keys that already have the desired value. */
   readonly unchanged: number;
+  /** The keys of either tree that --match and --exclude leave out. Undefined without these flags. */
+  readonly leftOut?: ReadonlySet<string> | undefined;
   /** What the safety checks found. Report it before applying the plan. */
   readonly risks?: readonly Risk[];
 }

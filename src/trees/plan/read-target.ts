@@ -21,19 +21,20 @@ export async function fitToCluster(context: TreeContext, desired: Desired): Prom
 }
 
 /**
- * Reads the tree that `desired` will be written to. The user must be able to read those keys, as the transaction
+ * Reads the tree that `keys` will be written to. The user must be able to read those keys, as the transaction
  * compares them, and the whole tree in order to prune it.
  */
 export async function readTarget(
   context: TreeContext,
-  { prefix, values }: Desired,
+  prefix: string,
+  keys: readonly string[],
   prunes = false,
 ): Promise<Map<string, Item>> {
   let isRestricted = false;
   const items = await readAllItems(context, prefix, { onRestricted: () => (isRestricted = true) });
   if (!isRestricted) return items;
   if (prunes) context.reporter.restricted({ prefix }, '--prune may miss some keys');
-  const unseen = [...values.keys()].filter((key) => !items.has(key));
+  const unseen = keys.filter((key) => !items.has(key));
   await readItems(context, unseen);
   return items;
 }

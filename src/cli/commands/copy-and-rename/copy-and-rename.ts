@@ -12,8 +12,8 @@ import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { keyToPaste, relativeKeyPath } from '../../framework/output/key-to-paste.ts';
 import { formatWriteResult, printNote, printResult } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
-import { outcomeSchema } from '../shared/trees/plan-output.ts';
-import { rejectTreeFlags } from '../shared/trees/tree-flags.ts';
+import { leftOutShape, outcomeSchema } from '../shared/trees/plan-output.ts';
+import { excessHint, patternHelp, rejectTreeFlags } from '../shared/trees/tree-flags.ts';
 import { copyFlags, copyTree, type MoveOptions, renameFlags, renameTree } from './move-tree.ts';
 
 const treeHelp = `With -r, prints a plan, prompts before replacing or deleting keys, and fails if any of them is
@@ -27,13 +27,18 @@ export const copyCommand = defineCommand({
     'mokv copy cfg/a.old cfg/a --overwrite',
     'mokv copy -r cfg/prod/ cfg/qa/',
     'mokv copy -r cfg/ cfg/ --to-context prod --overwrite --prune',
+    "mokv copy -r cfg/staging/ cfg/prod/ --overwrite --exclude db/host --exclude '*/password'",
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
-  notes: treeHelp,
+  notes: `${treeHelp}\n${patternHelp}`,
   arguments: [argument('<key>', 'key to copy'), argument('<new-key>', 'destination key')],
   flags: copyFlags,
-  traits: ({ recursive }) => ({ shows: recursive && 'listing' }),
-  schema: (parts) => parts.z.union([movedSchema(parts), outcomeSchema(parts).describe('with -r')]),
+  traits: ({ recursive }) => ({ shows: recursive && 'listing', excessHint }),
+  schema: (parts) =>
+    parts.z.union([
+      movedSchema(parts),
+      outcomeSchema(parts).extend(leftOutShape(parts)).describe('with -r'),
+    ]),
   action: (run, from: string, to: string) => move(run, { from, to, keepsSource: true }),
 });
 
@@ -72,6 +77,7 @@ async function move(run: Run<MoveOptions>, request: Omit<Move, 'overwrite'>): Pr
     '--prune': prune,
     '--replace-lists': replaceLists,
     '--merge-lists': run.options.mergeLists,
+    '--allow-empty': run.options.allowEmpty,
     '--dry-run': dryRun,
   });
   const from = checkKey(request.from);

@@ -1,4 +1,3 @@
-import { resolveConnection } from '../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
@@ -12,7 +11,6 @@ import {
 } from '../../../trees/plan/plan-copy.ts';
 import { allowPartialFlag } from '../../advice/restricted-reads.ts';
 import { requireConfirmable } from '../../framework/arguments/confirm.ts';
-import { withTransferClient } from '../../framework/arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
 import { revealFlag } from '../../framework/arguments/reveal-flag.ts';
 import { ifRevFlag } from '../../framework/arguments/write-options.ts';
@@ -20,7 +18,15 @@ import type { Run } from '../../framework/command-context.ts';
 import { applyFlags, applyPlan } from '../shared/trees/apply-plan.ts';
 import { countChanges } from '../shared/trees/plan-output.ts';
 import { withTreeContext } from '../shared/trees/tree-context.ts';
-import { listFlags, resolveTree, type Side, treeFlags } from '../shared/trees/tree-flags.ts';
+import {
+  checkPatterns,
+  isSameCluster,
+  listFlags,
+  patternFlags,
+  resolveTree,
+  type Side,
+  treeFlags,
+} from '../shared/trees/tree-flags.ts';
 
 export const renameFlags = [
   flag('--overwrite', 'replace the destination if it exists'),
@@ -37,6 +43,8 @@ export const copyFlags = [
   flag('--keep-ttl', "also attach the copy of one key to the source's lease").conflicts('ttl'),
   ...renameFlags,
   flag('--prune', 'delete destination keys that are not in the source (with -r)'),
+  ...patternFlags,
+  flag('--allow-empty', 'allow an --exclude that matches no key'),
 ];
 
 export type MoveOptions = OptionsOf<typeof renameFlags> & Partial<OptionsOf<typeof copyFlags>>;
@@ -44,6 +52,7 @@ export type MoveOptions = OptionsOf<typeof renameFlags> & Partial<OptionsOf<type
 /** Copies a tree, using the values read at planning time. */
 export async function copyTree(run: Run<MoveOptions>, from: string, to: string): Promise<void> {
   const { overwrite, prune, replaceLists, dryRun } = run.options;
+  checkPatterns(run.options);
   const { source, target } = await resolveTrees(run, from, to);
   const destructiveFlag =
     (prune && '--prune') || (overwrite && '--overwrite') || (replaceLists && '--replace-lists');
@@ -105,23 +114,6 @@ async function resolveTrees(
     });
   }
   return { source, target };
-}
-
-async function isSameCluster(first: Run, second: Run): Promise<boolean> {
-  const a = await resolveConnection(first.environment, first.options);
-  const b = await resolveConnection(second.environment, second.options);
-  if (a.clusterId !== undefined && a.clusterId === b.clusterId) return true;
-  if (a.endpoints.value.some((endpoint) => b.endpoints.value.includes(endpoint))) return true;
-  if (a.clusterId === undefined || b.clusterId === undefined) return false;
-  // Contexts with different IDs reach the same cluster if one of them predates a recovery.
-  return (await fetchClusterId(first)) === (await fetchClusterId(second));
-}
-
-function fetchClusterId(run: Run): Promise<string | undefined> {
-  return withTransferClient(run, async (client, call) => {
-    await client.getServers(call);
-    return client.clusterId;
-  });
 }
 
 /** Returns the source keys to transfer and the plan for the destination. */

@@ -1,6 +1,6 @@
 import { Command, type Option } from 'commander';
 import { commandIndex, sharedFlags } from '../arguments/command-name.ts';
-import { placeholderOf } from '../arguments/flags.ts';
+import { placeholderOf, repeatable } from '../arguments/flags.ts';
 import { isFlag, splitWords } from '../arguments/split-words.ts';
 import { type CommandContext, findCommand, visibleCommands } from '../command-context.ts';
 import { loadProgram } from '../commander-tree.ts';
@@ -151,7 +151,8 @@ export function withLead(lead: string, { candidates, next, cutOffPrefix }: Compl
 }
 
 function completeFlags(command: Command, given: Readonly<Record<string, string>>): Completion {
-  const options = command.options.filter((one) => !one.hidden && !(one.attributeName() in given));
+  const isLeft = (one: Option) => one.parseArg === repeatable || !(one.attributeName() in given);
+  const options = command.options.filter((one) => !one.hidden && isLeft(one));
   const candidates = [
     ...options.map((one) => ({ word: one.long ?? one.short ?? '', description: one.description })),
     { word: '--help', description: 'show this help' },

@@ -1,3 +1,4 @@
+import { readdir } from 'node:fs/promises';
 import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { readContexts } from '../../../client/contexts/context-file.ts';
 import { underPrefix } from '../../../client/keys/key-range.ts';
@@ -88,6 +89,13 @@ export async function completeValue(
       return toCompletion(await contextNames(context));
     case 'command':
       return { candidates: commandCandidates(context), next: 'done' };
+    case 'source': {
+      // A file or a key. The shell completes files, so the two cannot be offered together.
+      const keys = (await startsFile(current))
+        ? undefined
+        : await keysUnder(context, given, current);
+      return keys?.candidates.length ? keys : { candidates: [], next: 'files' };
+    }
     case 'file':
     case 'files':
     case 'path':
@@ -97,6 +105,12 @@ export async function completeValue(
     default:
       return toCompletion([]);
   }
+}
+
+async function startsFile(typed: string): Promise<boolean> {
+  const directory = typed.slice(0, typed.lastIndexOf('/') + 1);
+  const names = await readdir(directory || '.').catch((): string[] => []);
+  return names.some((name) => (directory + name).startsWith(typed));
 }
 
 export function commandCandidates(context: CommandContext): Candidate[] {

@@ -120,7 +120,12 @@ export function outcomeSchema({ z, keySchema, revisionSchema }: SchemaParts) {
   });
 }
 
-export function countChanges({ changes, unchanged }: Plan) {
+export function leftOutShape({ z }: Pick<SchemaParts, 'z'>) {
+  const description = 'number of keys in either tree that --match and --exclude leave out';
+  return { left_out: z.number().optional().describe(description) };
+}
+
+export function countChanges({ changes, unchanged, leftOut }: Plan) {
   const countAction = (kind: keyof typeof signs) =>
     changes.filter(({ action }) => action === kind).length;
   return {
@@ -128,14 +133,16 @@ export function countChanges({ changes, unchanged }: Plan) {
     updated: countAction('update'),
     deleted: countAction('delete'),
     unchanged,
+    left_out: leftOut?.size,
   };
 }
 
 export function formatSummary(plan: Plan, state: 'planned' | 'done'): string {
   const { created, updated, deleted, unchanged } = countChanges(plan);
+  const rest = `${unchanged} unchanged${plan.leftOut ? `, ${plan.leftOut.size} left out` : ''}`;
   return state === 'done'
-    ? `${created} created, ${updated} updated, ${deleted} deleted, ${unchanged} unchanged`
-    : `${created} to create, ${updated} to update, ${deleted} to delete, ${unchanged} unchanged`;
+    ? `${created} created, ${updated} updated, ${deleted} deleted, ${rest}`
+    : `${created} to create, ${updated} to update, ${deleted} to delete, ${rest}`;
 }
 
 function formatValues(change: PlannedChange): string {

@@ -1,9 +1,14 @@
+import { resolveConnection } from '../../../../client/contexts/resolve-connection.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { checkText } from '../../../../shared/keys/check-key.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import type { Tree } from '../../../../trees/plan/plan-copy.ts';
+import type { Patterns } from '../../../../trees/plan/select-keys.ts';
 import { treePrefix } from '../../../../trees/tree-prefix.ts';
-import { flag, type OptionsOf } from '../../../framework/arguments/flags.ts';
+import { withTransferClient } from '../../../framework/arguments/connection-options.ts';
+import { flag, type OptionsOf, repeatable } from '../../../framework/arguments/flags.ts';
+import { parsePrefixSelection } from '../../../framework/arguments/key-selection.ts';
+import { hasFlag, type Words } from '../../../framework/arguments/split-words.ts';
 import { type Run, withOptions } from '../../../framework/command-context.ts';
 
 export const listFlags = [
@@ -21,17 +26,40 @@ export const siblingsFlag = flag(
 
 export const treeFlags = [
   flag('-r, --recursive', 'treat the arguments as prefixes and include all keys under them'),
-  flag('--from-context <context>', 'context for the source prefix (with -r)'),
-  flag('--to-context <context>', 'context for the destination prefix (with -r)'),
+  flag('--from-context <context>', 'context for the source'),
+  flag('--to-context <context>', 'context for the destination'),
 ];
 export type TreeOptions = OptionsOf<typeof treeFlags>;
 
+// The REPL would resolve a value named <pattern> against its current folder.
+export const patternFlags = [
+  flag('--match <glob>', "only the keys or folders that match, e.g. db or '*.json' (with -r)"),
+  flag(
+    '--exclude <glob>',
+    'never write or delete the keys or folders that match (with -r); repeatable',
+    repeatable,
+  ),
+];
+
+export const patternHelp = `--match and --exclude are relative to the tree, and must match a whole key or folder. * also
+matches /, so '*/password' matches db/password. Quote patterns so that the shell does not expand them.`;
+
+export function checkPatterns({ match, exclude = [] }: Patterns): void {
+  for (const one of [match, ...exclude]) parsePrefixSelection(undefined, { match: one });
+}
+
+export function excessHint(words: Words): string | undefined {
+  if (!hasFlag(words, '--match', '--exclude')) return undefined;
+  return 'quote patterns so that the shell does not expand them, and repeat --exclude for each one';
+}
+
 /** Throws USAGE if a flag that requires -r is set. `own` holds additional command-specific flags, keyed by name. */
 export function rejectTreeFlags(
-  { fromContext, toContext }: TreeOptions,
-  own: Readonly<Record<string, unknown>>,
+  { fromContext, toContext, match, exclude }: Partial<TreeOptions> & Patterns,
+  own: Readonly<Record<string, unknown>> = {},
 ): void {
-  const flags = { '--from-context': fromContext, '--to-context': toContext, ...own };
+  const contexts = { '--from-context': fromContext, '--to-context': toContext };
+  const flags = { ...contexts, '--match': match, '--exclude': exclude, ...own };
   const [name] = Object.entries(flags).find(([, value]) => value !== undefined) ?? [];
   if (name !== undefined)
     throw new MokvError('USAGE', `${name} requires -r`, {
@@ -64,9 +92,34 @@ export function resolveTree<Options>(
   given: string,
   context: string | undefined,
 ): Side<Options> {
-  const prefix = checkText('the prefix', treePrefix(given));
+  return resolveSide(run, checkText('the prefix', treePrefix(given)), context);
+}
+
+/** `prefix` may also be a single key. */
+export function resolveSide<Options>(
+  run: Run<Options>,
+  prefix: string,
+  context: string | undefined,
+): Side<Options> {
   run.masker?.prefixes.push(prefix);
   if (context === undefined) return { run, prefix, name: quoted(prefix) };
   const contextRun = withOptions(run, { ...run.options, ...clearedConnectionFlags, context });
   return { run: contextRun, prefix, name: `${quoted(prefix)} in ${context}` };
+}
+
+export async function isSameCluster(first: Run, second: Run): Promise<boolean> {
+  const a = await resolveConnection(first.environment, first.options);
+  const b = await resolveConnection(second.environment, second.options);
+  if (a.clusterId !== undefined && a.clusterId === b.clusterId) return true;
+  if (a.endpoints.value.some((endpoint) => b.endpoints.value.includes(endpoint))) return true;
+  if (a.clusterId === undefined || b.clusterId === undefined) return false;
+  // Contexts with different IDs reach the same cluster if one of them predates a recovery.
+  return (await fetchClusterId(first)) === (await fetchClusterId(second));
+}
+
+function fetchClusterId(run: Run): Promise<string | undefined> {
+  return withTransferClient(run, async (client, call) => {
+    await client.getServers(call);
+    return client.clusterId;
+  });
 }
