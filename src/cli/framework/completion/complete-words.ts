@@ -1,7 +1,7 @@
 import { Command, type Option } from 'commander';
 import { commandIndex, sharedFlags } from '../arguments/command-name.ts';
 import { placeholderOf, repeatable } from '../arguments/flags.ts';
-import { isFlag, splitWords } from '../arguments/split-words.ts';
+import { hasFlag, isFlag, splitWords } from '../arguments/split-words.ts';
 import { type CommandContext, findCommand, visibleCommands } from '../command-context.ts';
 import { loadProgram } from '../commander-tree.ts';
 import { defaultSubcommandOf } from '../declare.ts';
@@ -39,6 +39,8 @@ interface Position {
   readonly given: Readonly<Record<string, string>>;
   /** Whether `--` was given. */
   readonly isLiteral: boolean;
+  /** With --recursive, every argument is a prefix. */
+  readonly isRecursive: boolean;
 }
 
 export async function positionAfter(
@@ -63,6 +65,7 @@ export async function positionAfter(
       all.flatMap((one) => (one.value ? [[one.option.attributeName(), one.value]] : [])),
     ),
     isLiteral: literals !== undefined,
+    isRecursive: hasFlag({ flags }, '--recursive'),
   };
 }
 
@@ -97,9 +100,10 @@ function isGroup(command: Command): boolean {
 
 async function candidatesAt(
   context: CommandContext,
-  { command, argumentCount, firstArgument, pending, given, isLiteral }: Position,
+  position: Position,
   current: string,
 ): Promise<Completion> {
+  const { command, firstArgument, pending, given, isLiteral } = position;
   if (command === undefined) return { candidates: [], next: 'done' };
   // An optional value cannot look like a flag.
   if (pending !== undefined && (pending.required || !current.startsWith('-'))) {
@@ -122,13 +126,22 @@ async function candidatesAt(
     return withLead(`${flag}=`, found);
   }
   if (isGroup(command)) return { candidates: childrenOf(command), next: 'done' };
+  return completeArgument(context, command, position, current);
+}
+
+async function completeArgument(
+  context: CommandContext,
+  command: Command,
+  { argumentCount, given, isRecursive }: Position,
+  current: string,
+): Promise<Completion> {
   const registered = command.registeredArguments;
   const last = registered.at(-1);
   const argument = registered[argumentCount] ?? (last?.variadic ? last : undefined);
   if (argument === undefined) return { candidates: [], next: 'done' };
   if (command.name() === 'help') return { candidates: helpCandidates(context), next: 'done' };
-  const target = { name: argument.name(), choices: argument.argChoices ?? [], current };
-  return completeValue(context, given, target);
+  const name = isRecursive ? 'prefix' : argument.name();
+  return completeValue(context, given, { name, choices: argument.argChoices ?? [], current });
 }
 
 /** Derives what to complete from the flag's placeholder, such as `file` in `--cacert <file>`. */
