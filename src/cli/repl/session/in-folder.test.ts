@@ -50,10 +50,10 @@ const leaves = (
 
 /** Placeholders that never refer to a key. Add each new placeholder either here or to `kinds` in in-folder.ts. */
 const noPaths = new Set(
-  `a action addr b bytes command context dir duration etcd file files format how id index kind
-  lease level list n name name=value names new node nodes number numbers old path payload
-  percent revision role seconds shell size statefulset step text time token-id user value when who
-  words`.split(/\s+/),
+  `a action addr b bytes command context dir duration etcd field file files format glob how id
+  index kind lease level list n name name=value names new node nodes number numbers old path
+  payload percent revision role seconds shell size source statefulset step text time token-id
+  user value when who words`.split(/\s+/),
 );
 
 describe('every command of the REPL', () => {
