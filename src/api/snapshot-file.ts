@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { type FileHandle, stat } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
+import { type FileHandle, open, stat } from 'node:fs/promises';
 import { MokvError, messageOf } from '../shared/errors.ts';
 import { toFileError } from '../shared/files/file-error.ts';
 import type { Input } from '../shared/files/input.ts';
@@ -230,8 +229,17 @@ export async function* readSnapshotData(path: string): AsyncGenerator<Uint8Array
 }
 
 /** Reads and parses only the header, so the rest of the file may still be corrupt. */
-export async function readHead(path: string): Promise<Head> {
-  return parseHead(await buffer(readRange(path, 0, limits.headBytesMax)), path);
+export async function readHead(
+  path: string,
+  bytesMax: number = limits.headBytesMax,
+): Promise<Head> {
+  try {
+    await using file = await open(path);
+    const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(bytesMax));
+    return parseHead(buffer.subarray(0, bytesRead), path);
+  } catch (error) {
+    throw toFileError(error, 'read', path);
+  }
 }
 
 interface Head {

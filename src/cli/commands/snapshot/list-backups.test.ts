@@ -27,7 +27,7 @@ it("lists a shared directory once, newest first, with other clusters' backups la
     'n1\t0 B\tunreadable\tother\t/b/foreign',
     '',
   ]);
-  expect([exit, stderr]).toEqual([0, 'mokv: n2: omitted 2 older backups in /b\n']);
+  expect([exit, stderr]).toEqual([0, 'mokv: n2: omitted 2 more backups in /b\n']);
 });
 
 it('lists an intact copy of a truncated file too', async () => {

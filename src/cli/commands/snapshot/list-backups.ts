@@ -14,7 +14,10 @@ export const listCommand = defineCommand({
   sentence: 'List the scheduled backups on all members, newest first.',
   examples: ['mokv snapshot list', 'ssh NODE sudo cat PATH | mokv snapshot restore - --dry-run'],
   exitCodes: [0, 1, 2, 5, 6],
-  notes: `Each path is on the machine of its node. Backups of other clusters, such as one that this cluster replaced, come last. Works without a quorum, and prints what it found even if a member fails to respond. Only "snapshot verify" checks a whole file.`,
+  notes: `Each path is on its node's machine. Backups of other clusters, such as one that
+this cluster replaced, come last. The command needs no quorum. If a member does
+not respond, it lists the other members' backups and then fails. It reads only
+headers, so check a file with 'mokv snapshot verify'.`,
   alias: 'ls',
   formats: listFormats,
   schema: ({ z, unixMs }) => {
@@ -59,7 +62,7 @@ async function listBackups(run: Run): Promise<void> {
   for (const { id, answer } of answers.filter(({ answer }) => answer.omitted > 0))
     await printWarning(
       run,
-      `${id}: omitted ${count(answer.omitted, 'older backup')} in ${answer.directory}`,
+      `${id}: omitted ${count(answer.omitted, 'more backup')} in ${answer.directory}`,
     );
   throwFailure(outcomes);
   if (items.length > 0) return;

@@ -123,12 +123,12 @@ it("describes this cluster's backups and then the others, skipping whatever is n
   ]);
 });
 
-it('describes only the newest 1,000 backups', async () => {
+it('describes only the newest 400 backups', async () => {
   await create(
-    Array.from({ length: 1002 }, (_, at) => `mokv-c1-${2000 + at}0101T000000Z-1-n1.snap`),
+    Array.from({ length: 402 }, (_, at) => `mokv-c1-${2000 + at}0101T000000Z-1-n1.snap`),
   );
   const { files, omitted } = await directory.describe();
-  expect([files?.length, files?.at(-1)?.timeMs, omitted]).toEqual([1000, Date.UTC(2002, 0), 2]);
+  expect([files?.length, files?.at(-1)?.timeMs, omitted]).toEqual([400, Date.UTC(2002, 0), 2]);
 });
 
 it('blocks only one thread while it hangs', async () => {

@@ -15,8 +15,10 @@ import { onSpareThread } from '../../runtime/spare-threads.ts';
 import type { DiskReserve } from '../../storage/disk-reserve.ts';
 
 const limits = {
-  /** The most files in a listing. Each costs a file read, and about 200 bytes of the response. */
-  listedMax: 1000,
+  /** Enough for a year of daily backups. Each listed file is opened, which must fit in a client's 5 s timeout. */
+  listedMax: 400,
+  /** A scheduled backup's header has about 150 bytes and the node's name. */
+  headBytesMax: 2048,
 } as const;
 
 const enqueue = serialQueue();
@@ -162,7 +164,7 @@ async function inspect(path: string): Promise<mokv.v1.IBackupFile | undefined> {
     const stats = await stat(path).catch(rethrowFileError('read', path));
     if (!stats.isFile()) return undefined;
     facts.bytes = stats.size;
-    facts.revision = (await readHead(path)).origin.revision;
+    facts.revision = (await readHead(path, limits.headBytesMax)).origin.revision;
   } catch (error) {
     if (isMissingFile(error)) return undefined;
   }

@@ -41,7 +41,7 @@ function listBackupsRpc(backups: Backups | undefined): Rpc {
       });
       if (listing !== undefined) return listing;
       throw new MokvError('DEADLINE_EXCEEDED', 'timed out reading backup-dir', {
-        hint: 'retry if the node is saving a backup; otherwise, check its file system for a hang',
+        hint: 'the node may be saving a backup, or its file system may be slow or hung; retry with a longer timeout',
       });
     },
   });
