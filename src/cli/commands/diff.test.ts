@@ -85,6 +85,15 @@ describe('two keys', () => {
     });
   });
 
+  it('reads both at one revision', async () => {
+    cluster.beforeEachCall(() => {
+      const reads = cluster.calls.filter((method) => method === 'get');
+      if (reads.length === 2) cluster.setKeys({ 'c/a': '3', 'c/same': '3' });
+    });
+    expect((await run('diff c/a c/same')).exit).toBe(0);
+    expect((await run('diff c/b c/same')).stdout).toContain('"3" -> "2"');
+  });
+
   it("resolves both keys against the REPL's folder", async () => {
     const { stdout } = await cluster.run('repl', { stdin: 'cd c\ndiff a b\n' });
     expect(stdout).toContain('~ c/b\t"2" -> "1"');
