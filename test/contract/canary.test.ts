@@ -227,6 +227,7 @@ const others: readonly Row[] = [
   // Stored values
   ['a JSON view', 'is not JSON', canary, stored(() => kv.json('stored/').get('a'))],
   ['a counter', '64-bit integer', canary, stored(() => kv.increment('stored/a'))],
+  ['a field', 'not found', json, stored(() => command(['get', 'stored/a', '--field=list.1']))],
   ['a computed key', 'key[key.a]', canary, rendered('{{ key[key.a] }}')],
   [
     'an expression',

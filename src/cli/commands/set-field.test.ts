@@ -24,7 +24,7 @@ it('reads a field of several keys, and of an earlier revision', async () => {
 });
 
 it.each([
-  ['get app --field db.pol', 3, 'did you mean db.pool?'],
+  ['get app --field db.pol', 3, 'did you mean --field db.pool?'],
   ['get --prefix a --field db.password', 2, '--prefix'],
   ['set app --field db.size 1', 3, '--if-absent'],
   ['set none --field a 1 --if-absent', 3, 'key "none" not found'],

@@ -45,7 +45,8 @@ describe('read', () => {
 
   it.each([
     ['hunter2', 'is not a JSON or YAML map or list'],
-    ['{"a": 1 "hunter2": 2}', 'line 1, column'],
+    ['{"a": NaN, "hunter2": 2}', 'is not valid JSON'],
+    ['a: "hunter2', 'line 1, column'],
     ['a: 1\n---\na: hunter2', 'expected a single document'],
     ['a: 1\na: hunter2', 'is ambiguous'],
     ['{"a": 1, "a": "hunter2"}', 'is ambiguous'],
@@ -56,6 +57,10 @@ describe('read', () => {
     expect(() => get(text, 'a')).toThrow(message);
     expect(() => get(text, 'a')).not.toThrow('hunter2');
   });
+});
+
+it('suggests quotes for a name with a dot', () => {
+  expect(find('a:\n  b.c: 1', 'a.b.c').notFound().hint).toBe(`did you mean --field 'a."b.c"'?`);
 });
 
 describe('write', () => {

@@ -1,9 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { parseDocument } from 'yaml';
 import { ignoreMokvError, MokvError } from '../errors.ts';
-import { wrapError } from '../failures.ts';
 import { bufferOf } from '../keys/byte-string.ts';
-import type { Hint } from '../text/hint.ts';
+import { type Hint, sh } from '../text/hint.ts';
 import { nearestName } from '../text/nearest-name.ts';
 import { quoted } from '../text/quoted.ts';
 import { formatFieldPath } from './field-path.ts';
@@ -45,14 +44,8 @@ export class DocumentField {
     this.#text = whole.slice(this.#bom.length);
     const json = parseJsonFields(this.#text);
     this.#isJson = json !== undefined;
-    const problem = `the value of ${quoted(key)} is not a JSON or YAML map or list`;
-    try {
-      this.#chain = [json ?? parseYamlFields(this.#text)];
-    } catch (error) {
-      if (!(error instanceof MokvError)) throw error;
-      throw wrapError(error, { message: `${problem}: ${error.message}`, hint: editHint });
-    }
-    if (!this.#chain[0].fields) throw new MokvError('USAGE', problem, { hint: 'omit --field' });
+    this.#chain = [json ?? this.#parseRoot()];
+    if (!this.#chain[0].fields) throw this.#invalid('a JSON or YAML map or list', 'omit --field');
     for (const name of path) {
       const next = this.#chain.at(-1)?.fields?.get(name);
       if (next === undefined) break;
@@ -80,7 +73,11 @@ export class DocumentField {
     const { kind, fields } = this.#chain[depth] ?? {};
     const names = kind === 'map' && fields ? [...fields.keys()] : [];
     const near = names.length > 0 ? nearestName(this.#path[depth] ?? '', names) : undefined;
-    const guess = near && `did you mean ${formatFieldPath(this.#path.with(depth, near))}?`;
+    const dotted = this.#path.slice(depth).join('.');
+    const meant = fields?.has(dotted)
+      ? [...this.#path.slice(0, depth), dotted]
+      : near && this.#path.with(depth, near);
+    const guess = meant && `did you mean ${sh`--field ${formatFieldPath(meant)}`}?`;
     const hint = [guess, advice].filter(Boolean).join(' ') || undefined;
     return new MokvError('NOT_FOUND', `${this.name} not found`, { hint });
   }
@@ -109,6 +106,17 @@ export class DocumentField {
       if (isSameField(expected, this.#parse(text))) return Buffer.from(this.#bom + text);
     }
     throw this.#refusal('cannot be changed on its own; a YAML alias or tag may apply to it');
+  }
+
+  #parseRoot(): Field {
+    // YAML would accept some broken JSON, and read a NaN in it as a string.
+    if (/^[\s[]*\{\s*"/.test(this.#text)) throw this.#invalid('valid JSON', this.#editHint);
+    try {
+      return parseYamlFields(this.#text);
+    } catch (error) {
+      if (!(error instanceof MokvError)) throw error;
+      throw this.#invalid(`a JSON or YAML map or list: ${error.message}`, this.#editHint);
+    }
   }
 
   #untyped(input: string): Replacement {
@@ -185,6 +193,10 @@ export class DocumentField {
     } catch (error) {
       return ignoreMokvError(error);
     }
+  }
+
+  #invalid(expected: string, hint: Hint | string | undefined): MokvError {
+    return new MokvError('USAGE', `the value of ${quoted(this.#key)} is not ${expected}`, { hint });
   }
 
   #refusal(problem: string): MokvError {
