@@ -68,8 +68,20 @@ it('rotates by log index, keeps the new file, and ignores unrelated files', asyn
     'mokv-c1-20260102T000000Z-100-n1.snap',
     'mokv-c1-20990101T000000Z-99-n1.snap',
   ]);
-  await directory.rotate(join(dir, 'mokv-c1-19700101T000000Z-100-n2.snap'), 3, 0);
+  await directory.rotate(join(dir, 'mokv-c1-19700101T000000Z-100-n2.snap'), {
+    keep: 3,
+    keepDaily: 0,
+    everyMs: 1000,
+  });
   expect((await readdir(dir)).sort()).toEqual(kept);
+});
+
+it('keeps the scheduled backups when restarts add extra ones', async () => {
+  const times = ['01T000000', '02T000000', '03T000000', '03T140000', '03T140100', '03T140200'];
+  const names = times.map((time, at) => `mokv-c1-202601${time}Z-${at}-n${at % 3}.snap`);
+  await create(names);
+  await directory.rotate(join(dir, `${names[5]}`), { keep: 2, keepDaily: 0, everyMs: 86_400_000 });
+  expect((await readdir(dir)).sort()).toEqual([1, 2, 4, 5].map((at) => names[at]));
 });
 
 it.each([
@@ -85,7 +97,7 @@ it.each([
   times.push('20260109T000000', '20260109T000500', '20260109T001000');
   const nameOf = (index: number): string => `mokv-c1-${times[index - 1]}Z-${index}-n1.snap`;
   await create(times.map((_, at) => nameOf(at + 1)));
-  await directory.rotate(join(dir, nameOf(9)), 1, days);
+  await directory.rotate(join(dir, nameOf(9)), { keep: 1, keepDaily: days, everyMs: 300_000 });
   expect((await readdir(dir)).sort()).toEqual(indexes.map(nameOf).sort());
 });
 
@@ -150,7 +162,11 @@ it.each([true, false])(
       const path = join(dir, isShared ? 'all' : `${at % 2}`);
       await mkdir(path, { recursive: true });
       await writeFile(join(path, name), '');
-      await new BackupDirectory(path, 'c1', new DiskReserve()).rotate(join(path, name), 2, 3);
+      await new BackupDirectory(path, 'c1', new DiskReserve()).rotate(join(path, name), {
+        keep: 2,
+        keepDaily: 3,
+        everyMs: 1000,
+      });
     }
     const kept = (await readdir(dir, { recursive: true })).map((path) => basename(path));
     expect(kept).toEqual(expect.arrayContaining([6, 9, 12, 13, 14].map((at) => names[at])));

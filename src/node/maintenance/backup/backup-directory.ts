@@ -11,6 +11,7 @@ import {
 import { backupNamePattern } from '../../../api/snapshot-head.ts';
 import { serialQueue } from '../../../shared/async/serial-queue.ts';
 import { isMissingFile, rethrowFileError } from '../../../shared/files/file-error.ts';
+import type { BackupSettings } from '../../config/node-config.ts';
 import { onSpareThread } from '../../runtime/spare-threads.ts';
 import type { DiskReserve } from '../../storage/disk-reserve.ts';
 
@@ -21,7 +22,11 @@ const limits = {
   headBytesMax: 2048,
 } as const;
 
+const dayMs = 86_400_000;
+
 const enqueue = serialQueue();
+
+type Retention = Pick<BackupSettings, 'keep' | 'keepDaily' | 'everyMs'>;
 
 export interface BackupOrigin {
   readonly node: string;
@@ -34,8 +39,8 @@ export interface BackupOrigin {
 interface BackupFile {
   readonly name: string;
   readonly series: string;
-  /** UTC, as YYYYMMDDTHHMMSSZ. */
-  readonly time: string;
+  /** Unix milliseconds, rounded down to a second. */
+  readonly timeMs: number;
   readonly index: number;
   readonly node: string;
   readonly isPartial: boolean;
@@ -87,17 +92,23 @@ export class BackupDirectory {
   }
 
   /**
-   * Keeps the `keep` newest backups, always including `file`, and the first one of the last `keepDaily` days that have
-   * any. Sorts by log index and never reads the clock, because timestamps may be wrong.
+   * Keeps the `keep` newest backups, always including `file`, and the first one of the last `keep` periods and
+   * `keepDaily` days that have any. The extra backups of a rolling restart therefore never displace scheduled ones.
+   * Sorts by log index and never reads the clock, because timestamps may be wrong.
    */
-  async rotate(file: string, keep: number, keepDaily: number): Promise<void> {
+  async rotate(file: string, { keep, keepDaily, everyMs }: Retention): Promise<void> {
+    const isNew = ({ name }: BackupFile): number => Number(join(this.#path, name) === file);
     const newestFirst = (await this.#list())
       .filter(({ isPartial }) => !isPartial)
-      .sort((a, b) => b.index - a.index || (a.name < b.name ? 1 : -1));
-    const days = [...Map.groupBy(newestFirst, ({ time }) => time.slice(0, 8)).values()];
-    const daily = new Set(days.slice(0, keepDaily).map((ofDay) => ofDay.at(-1)));
-    const others = newestFirst.filter(({ name }) => join(this.#path, name) !== file);
-    await this.#remove(others.slice(keep - 1).filter((one) => !daily.has(one)));
+      .sort((a, b) => isNew(b) - isNew(a) || b.index - a.index || (a.name < b.name ? 1 : -1));
+    const firstOfLast = (count: number, spanMs: number) =>
+      Map.groupBy(newestFirst, ({ timeMs }) => Math.floor(timeMs / spanMs))
+        .values()
+        .take(count)
+        .map((files) => files.at(-1));
+    const kept = new Set([...firstOfLast(keep, everyMs), ...firstOfLast(keepDaily, dayMs)]);
+    const others = newestFirst.filter((one) => !isNew(one));
+    await this.#remove(others.slice(keep - 1).filter((one) => !kept.has(one)));
   }
 
   /** Removes partial backups that the matching nodes left behind in a crash. */
@@ -111,15 +122,11 @@ export class BackupDirectory {
     const isOther = ({ series }: BackupFile): number => Number(series !== this.#series);
     const found = (await this.#listAll())
       .filter(({ isPartial }) => !isPartial)
-      .sort((a, b) => isOther(a) - isOther(b) || (a.time < b.time ? 1 : -1));
+      .sort((a, b) => isOther(a) - isOther(b) || b.timeMs - a.timeMs);
     const files: mokv.v1.IBackupFile[] = [];
-    for (const { name, series, time, node } of found.slice(0, limits.listedMax)) {
+    for (const { name, series, timeMs, node } of found.slice(0, limits.listedMax)) {
       const path = join(this.#path, name);
       const facts = await this.run(() => inspect(path));
-      const timeMs = Math.max(
-        Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:')) || 0,
-        0,
-      );
       const origin = { savedBy: node, clusterId: series, isOtherCluster: series !== this.#series };
       if (facts) files.push({ path, timeMs, ...origin, ...facts });
     }
@@ -144,7 +151,11 @@ export class BackupDirectory {
     return names.flatMap((name) => {
       const [, series, time = '', index, node = '', part] = backupNamePattern.exec(name) ?? [];
       if (series === undefined) return [];
-      return [{ name, series, time, index: Number(index), node, isPartial: part !== undefined }];
+      const timeMs = Math.max(
+        Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:')) || 0,
+        0,
+      );
+      return [{ name, series, timeMs, index: Number(index), node, isPartial: part !== undefined }];
     });
   }
 

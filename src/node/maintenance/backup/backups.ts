@@ -226,7 +226,7 @@ export class Backups {
       await this.#runCommand(saved);
       this.#isSaving = false;
       if (this.#isClosed) return;
-      await directory.rotate(saved.file, settings.keep, settings.keepDaily);
+      await directory.rotate(saved.file, settings);
       await directory.removePartial(
         (name) =>
           name === node.id || !this.#others.some((one) => one.node === name && one.isSaving),
