@@ -13,8 +13,6 @@ export interface Finding {
   /** The nodes at fault. Absent if the finding is about the whole cluster. */
   readonly subjects?: readonly string[];
   readonly what: string;
-  /** A short form of `what`, shown next to the node's name where space is limited. */
-  readonly brief?: string;
   readonly evidence: string;
   /** The suggested fix: a command to run if there is one, or else instructions. */
   readonly fix: string;

@@ -225,7 +225,8 @@ describe.skipIf(!hasTmux)('the dashboard for three nodes on a terminal', () => {
   });
 
   it('writes little when idle, and never clears the screen or scrollback', async () => {
-    const at = await top();
+    // Wide enough for the round-trip times, which are all that changes in an idle cluster.
+    const at = await top({ columns: 90, rows: 24 });
     const path = join(home, 'written');
     await at.record(path);
     const endOfFrame = '\x1b[?2026l';

@@ -25,7 +25,6 @@ export function* alarmFindings({ nodes, members, status }: HealthContext): Findi
       severity: severity === 'critical' ? severity : 'warning',
       subjects: subject && idsOf(members).includes(subject) ? [subject] : reporters,
       what: `${reporters.join(', ')}: ${message}${folders}`,
-      brief: message ?? '',
       evidence: `${kind} alarm, active since ${since.toISOString()}${formatFreeSpace(kind, nodes, reporters)}`,
       fix: remedy ?? '',
       check: 'alarms',

@@ -26,8 +26,7 @@ export function* memberFindings(facts: HealthContext): Findings {
     const details = explainState(facts, member);
     if (details) {
       const what = describeState(formatMemberTitle(member), state);
-      const brief = describeState('it', state);
-      yield { code: state, severity: 'warning', subjects, what, brief, ...details };
+      yield { code: state, severity: 'warning', subjects, what, ...details };
     } else if (raft === 'non-voter' && lag !== null && state !== 'diverged') {
       yield { severity: 'notice', subjects, ...explainNonVoter(facts, member) };
     }
@@ -106,7 +105,6 @@ function explainState(facts: HealthContext, member: MemberRecord): Details | und
         };
       return {
         what: `${id}, a voter, has lost its disk and cannot vote`,
-        brief: 'started empty',
         evidence:
           'the node started with an empty disk; the leader re-adds it automatically if it joins through gossip',
         fix: `${when}${sh`mokv member remove ${id} -y`} && ${sh`mokv member add ${id} ${member.announced_addr ?? addr ?? 'HOST:PORT'}`}`,
@@ -202,7 +200,6 @@ function rapidElectionsFinding({ members }: HealthContext, elections: RapidElect
     severity: 'warning',
     subjects: leaders,
     what: 'the leader keeps changing: requests are delayed and may fail',
-    brief: 'rapid elections',
     evidence:
       `${observer} saw ${elections.count} elections in ${formatShortDuration(spanMs)} ` +
       `(terms ${firstTerm} to ${lastTerm}), won by ${leaders.join(', ')}` +

@@ -62,7 +62,6 @@ export function* versionHoldFindings(facts: HealthContext): Findings {
     severity: 'notice',
     subjects: [...hold.members, ...hold.unreachable],
     what: `the cluster is held at version ${clusterVersion} by ${describeHolders(hold)}`,
-    brief: 'holds the cluster version',
     evidence: evidence.flat().join('; '),
     fix:
       hold.members.length > 0
