@@ -26,6 +26,8 @@ import { Preview, previewProps } from './preview.tsx';
 import { Row } from './row.tsx';
 import { ThemeContext } from './theme.ts';
 
+const neverStale = new Set(['console', 'findings']);
+
 /** The root component. It alone receives the full state and passes each child only the props it renders. */
 export function Dashboard({
   state,
@@ -53,7 +55,7 @@ export function Dashboard({
         {paneBands(state).map((panes, at) => (
           <Box key={at}>
             {panes.map((pane) => (
-              <ThemeContext key={pane.kind} value={pane.kind === 'console' ? theme : dataTheme}>
+              <ThemeContext key={pane.kind} value={neverStale.has(pane.kind) ? theme : dataTheme}>
                 {drawPane(state, pane)}
               </ThemeContext>
             ))}
