@@ -121,7 +121,15 @@ describe('gossip force-leave of a name that is not in the pool', () => {
       exit: 0,
       stdout: 'OK\n',
       stderr:
-        'mokv: "berlim" is not in the gossip pool; nothing to do\nhint: did you mean berlin?\n',
+        'mokv: "berlim" is not in the gossip pool; nothing to do\nhint: did you mean berlin, which has failed?\n',
+    });
+  });
+
+  it('does not suggest a live member', async () => {
+    server.pool = { nodeId: 'n1', members: [n1] };
+    expect(await mokv('gossip force-leave n4')).toMatchObject({
+      exit: 0,
+      stderr: 'mokv: "n4" is not in the gossip pool; nothing to do\n',
     });
   });
 

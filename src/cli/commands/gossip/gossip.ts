@@ -116,9 +116,12 @@ async function forceLeave(run: Run<typeof forceLeaveFlags>, name: string): Promi
           cause: error,
         });
       }
-      const names = (await gossip.members(call)).members.map((member) => member.name ?? '');
-      const nearest = nearestName(name, names);
-      const hint = nearest && `did you mean ${nearest}?`;
+      const { members } = await gossip.members(call);
+      const failed = members
+        .filter(({ status }) => status === 'failed')
+        .map((one) => one.name ?? '');
+      const nearest = failed.length > 0 ? nearestName(name, failed) : undefined;
+      const hint = nearest && `did you mean ${nearest}, which has failed?`;
       await printWarning(run, `${quoted(name)} is not in the gossip pool; nothing to do`, hint);
     }
   });
