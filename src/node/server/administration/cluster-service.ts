@@ -25,7 +25,6 @@ import type { Readiness } from '../../observability/readiness.ts';
 import type { ResourceUsage } from '../../observability/resource-usage.ts';
 import type { NodeFreshness, PeerStatus } from '../../raft/status.ts';
 import { memberState } from '../../raft/voter-health.ts';
-import type { DiskSpace } from '../../storage/disk-reserve.ts';
 import type { Authorization } from '../access/authorization.ts';
 import type { Caller } from '../access/caller.ts';
 import { type Actor, internal } from '../actor.ts';
@@ -49,7 +48,7 @@ export interface ClusterServiceOptions {
   readonly statistics: Statistics;
   readonly journal: Journal;
   readonly alarms: Alarms;
-  readonly reserve: { space(): Pick<DiskSpace, 'bytes' | 'freeBytes'> | undefined };
+  readonly reserve: { space(): Record<'bytes' | 'freeBytes', number> | undefined };
   readonly gossip: { keyFingerprints(): string[] };
   readonly ownElectionTimeoutMs: number;
   readonly authorization: Pick<Authorization, 'activeRules' | 'policy'>;
