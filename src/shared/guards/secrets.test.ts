@@ -44,6 +44,15 @@ describe('mask', () => {
     ['api_key: |\n  a\n  b\nport: 1', 'api_key: ••••\nport: 1'],
     ['host=h password=pw port=1', 'host=h password=•••• port=1'],
     ["A=1\nAPP_SECRET='a b'", "A=1\nAPP_SECRET=••••'"],
+    ['db:\n  password: |\n    a\n\n    b\n  host: h\n', 'db:\n  password: ••••\n  host: h\n'],
+    ['a:\r\n  token: >-\r\n    a\r\n  pwd: b\r\n', 'a:\r\n  token: ••••\r\n  pwd: ••••\r\n'],
+    [
+      '- name: DB_PASSWORD\n  value: pw\n- name: A',
+      '- name: DB_PASSWORD\n  value: ••••\n- name: A',
+    ],
+    ['- name: "API_TOKEN"\n  value: "pw"', '- name: "API_TOKEN"\n  value: "••••"'],
+    ['{"name": "DB_PASS", "value": "pw"}', '{"name": "DB_PASS", "value": "••••"}'],
+    ['run --password pw --token -v bypass=1', 'run --password •••• --token -v bypass=1'],
     ['[db]\npassword = pw', '[db]\npassword = ••••'],
   ])('masks the password in %s', (value, expected) => {
     expect(masked(value)).toBe(expected);
@@ -75,6 +84,9 @@ describe('mask', () => {
     '@',
     '-----BEGIN ',
     '?password=',
+    'pwd: |',
+    ' pwd: |\n \n',
+    'token ',
     'token":"',
     'pwd: |\n',
     '1',

@@ -18,16 +18,19 @@ const masks = {
 const privateKey = /-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY/;
 /** Consumes the rest of the URL even if it has no @, which keeps the time linear. JSON may escape the slashes. */
 const urlUser = /(:\\?\/\\?\/[^\0- ":/?#[]*:)(.*?)(?=:\\?\/\\?\/|[\0- "]|$)/g;
-const fieldName = '(?:passw(?:or)?d|pwd|secret|token|(?:api|private|secret|access)[-_]?key)';
+const fieldName =
+  '(?:passw(?:or)?d|(?<![a-z])pass|pwd|secret|token|(?:api|private|secret|access)[-_]?key)';
+/** In a Kubernetes `env` list, the name is a field of its own, followed by `value`. */
+const valueName = String.raw`${fieldName}(?:["']?[\0- ,]{1,99}"?value)?`;
 /** The name and the value of a field. A value may lack its end, because it can be truncated. */
 const fields = [
   // JSON, and any quoted value.
-  String.raw`(${fieldName}["']?[ \t]{0,9}[:=][ \t]{0,9}")((?:[^"\\]|\\.?)+)`,
-  // YAML, where a block continues on the indented lines, and INI files.
-  String.raw`(${fieldName}(?::| =)[ \t]{1,9})([|>].*(?:\r?\n[ \t].*)*|[^\0- "].*)`,
-  // URL parameters, connection strings and .env files.
-  String.raw`(${fieldName}=)('[^']*|[^\0- "&]+)`,
-].map((source) => new RegExp(source, 'gi'));
+  String.raw`(${valueName}["']?[ \t]{0,9}[:=][ \t]{0,9}")((?:[^"\\]|\\.?)+)`,
+  // YAML, where a block continues on the lines that are indented further, and INI files.
+  String.raw`(${valueName}(?::| =)[ \t]{1,9})([|>](?<=^([ \t]*)[^\0- ].*).*(?:[ \t\r\n]*\n\3[ \t].*)*|[^\0- "].*)`,
+  // URL parameters, connection strings, .env files and command lines.
+  String.raw`(${fieldName}=|--${fieldName} (?!-))('[^']*|[^\0- "&]+)`,
+].map((source) => new RegExp(source, 'gim'));
 
 /** A value, or undefined where the key does not exist. */
 export type Version = Uint8Array | undefined;
