@@ -27,6 +27,10 @@ it.each([
   ['get app --field db.pol', 3, 'did you mean --field db.pool?'],
   ['get --prefix a --field db.password', 2, '--prefix'],
   ['set app --field db.size 1', 3, '--if-absent'],
+  ['set app --field cache.size 1 --if-absent', 3, 'add its parent first'],
+  ['set app --field version 3.10 --if-absent', 2, 'a number or a string'],
+  ['set app .db.pool 3', 2, 'mokv set app --field FIELD VALUE'],
+  ['set app db.password hunter2', 2, '--field'],
   ['set none --field a 1 --if-absent', 3, 'key "none" not found'],
   ['set app --field db.pool hunter2', 2, 'mokv edit app'],
   ['set app --field db.pool 1 --if-absent', 4, 'already exists'],
@@ -43,6 +47,17 @@ it.each([
   expect([exit, stderr]).toEqual([code, expect.stringContaining(message)]);
   expect(stderr).not.toContain('hunter');
   expect(await stored()).toBe(original);
+});
+
+it.each([
+  ['a', 'x\n', 'x'],
+  ['a', 'x\r\n', 'x'],
+  ['a', 'x\ny\n', 'x\ny\n'],
+  ['a\n', 'x\n', 'x\n'],
+])('replaces %j with the piped %j as %j', async (old, stdin, stored) => {
+  await node.kv.set('doc', JSON.stringify({ host: old }));
+  await node.run('set doc --field host', { stdin });
+  expect((await node.run('get doc --field host')).stdout).toBe(stored);
 });
 
 it('applies --if-value and --prev to the field', async () => {

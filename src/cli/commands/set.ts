@@ -114,6 +114,10 @@ async function setField(
   const fieldOf = await loadFieldFinder(run, path);
   const { value, ifEmpty, ttlMs, leaseId } = await toOperation(run, key, typed);
   if (!isUtf8(value)) throw new MokvError('USAGE', 'the value of a field must be valid UTF-8');
+  const text = `${bufferOf(value)}`;
+  // echo, jq and editors end even a single line with a newline, which would corrupt a host name.
+  const textFor = ({ field }: DocumentField): string =>
+    text === typed || field?.text.endsWith('\n') ? text : text.replace(/^(.*)\r?\n$/, '$1');
   const expiry = { ttlMs, leaseId, keepTtl: ttlMs === undefined && leaseId === undefined };
   return withClient(run, (client, call) =>
     retryConflicts(async () => {
@@ -125,7 +129,7 @@ async function setField(
       if (ifEmpty && !field.isBlank) throw erasedValueError([key]);
       const old = run.options.prev ? field.read() : undefined;
       const condition = revisionCondition(item.modRevision);
-      const edited = field.write(`${bufferOf(value)}`);
+      const edited = field.write(textFor(field));
       // Parsing 1 MB of YAML takes seconds, which don't count against the write.
       const perfDeadline = performance.now() + leftMs;
       const write = { ...call, ...expiry, perfDeadline, valueType: item.valueType, condition };
@@ -145,6 +149,7 @@ function checkConditions(run: SetRun, { key, modRevision }: Item, target: Docume
   if (target.field && ifAbsent) throw failure(`${target.name} already exists`);
   if (!target.field && !ifAbsent)
     throw target.notFound(target.parent && 'to add the field, use --if-absent');
+  if (!target.parent) throw target.notFound(`add its parent first, with the value '{}' or '[]'`);
   if (ifValue !== undefined && `${target.read()}` !== ifValue)
     throw failure(`${target.name} has a different value`);
 }
@@ -269,6 +274,14 @@ function suggest(given: Words | undefined, ...operands: string[]): Hint {
 
 function excessHint(given: Words): Hint {
   const [key = '', ...words] = given.operands;
+  // Quoting `db.pool 20` would replace the whole document.
+  const [field = ''] = words;
+  if (
+    words.length === 2 &&
+    !hasFlag(given, '--field') &&
+    /^\.[a-z]|^[a-z_][\w-]*(\.[a-z]|\[\d)/i.test(field)
+  )
+    return advice`to change one field: ${suggest(given, key)} --field FIELD VALUE; to replace the whole value, put it in quotes`;
   // If the value looks like JSON, use a fixed example in the hint. The user's own text is no longer valid JSON, because
   // the shell has stripped its double quotes.
   const value = /^[[{]|^[\w-]+:/.test(words[0] ?? '') ? '{"a": 1}' : words.join(' ');

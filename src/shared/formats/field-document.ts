@@ -115,11 +115,20 @@ export class DocumentField {
       return parseYamlFields(this.#text);
     } catch (error) {
       if (!(error instanceof MokvError)) throw error;
-      throw this.#invalid(`a JSON or YAML map or list: ${error.message}`, this.#editHint);
+      throw this.#invalid(`one JSON or YAML document: ${error.message}`, this.#editHint);
     }
   }
 
   #untyped(input: string): Replacement {
+    // Readers would drop the last digit of a version such as 3.10.
+    if (/^\d+\.\d*[1-9]0+$/.test(input)) {
+      const hint = `write a string as JSON, such as '"3.10"', and a number without trailing zeros`;
+      throw new MokvError(
+        'USAGE',
+        `${this.name} has no type yet, and the value could be a number or a string`,
+        { hint },
+      );
+    }
     const wanted = isJson(input) ? parseJsonFields(input) : undefined;
     if (wanted && wanted.kind !== 'string') return { wanted, spellings: [extract(input, wanted)] };
     return this.#string(wanted?.text ?? input, '');
