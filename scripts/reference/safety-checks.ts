@@ -69,7 +69,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
     '`--force`',
   ],
   'unused-exclude': [
-    'An `--exclude` of `copy -r` matches no key in either tree, as with `password` for `db/password`',
+    'An `--exclude` of `copy -r` matches no key in either tree, as with `cfg/qa/db/host` for `db/host`',
     '`--allow-empty`',
   ],
 

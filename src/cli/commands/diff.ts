@@ -54,7 +54,7 @@ export const command = defineCommand({
   exitCodes: [0, 2, 3, 4, 5, 6],
   notes: `With two keys or trees, shows the changes that would make the second match the first.
 ${patternHelp}
-An --exclude that matches no key needs --allow-empty.
+An --exclude that matches no key needs --allow-empty. With -j, secrets are not masked.
 
 ${planHelp}`,
   arguments: [

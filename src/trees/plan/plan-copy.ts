@@ -166,6 +166,10 @@ export async function planCopy(
   const plan = await planSelected(context, { source, desired, present }, options);
   const all = planWrites(desired, present, true).filter(({ key }) => !plan.leftOut?.has(key));
   checkOverwrites(all, overwrite);
+  const expiring = all.filter(
+    (one) => one.action === 'update' && one.localExpiresAtMs && !one.before.expiresAtMs,
+  );
+  await noteKeys(context.reporter, expiring, "without a TTL would get the source's TTL and expire");
   return plan;
 }
 

@@ -24,9 +24,18 @@ function namesOf(key: string): string[] {
 }
 
 /** As in .gitignore, a pattern that matches a folder covers everything in it. */
-function compileCover(patterns: readonly string[]): (key: string) => boolean {
+function compileCover(patterns: readonly string[], root = ''): (key: string) => boolean {
   const tests = patterns.map((pattern) => compilePattern(pattern));
-  return (key) => tests.some((test) => namesOf(key).some(test));
+  return (key) => tests.some((test) => namesOf(key).some((name) => test(root + name)));
+}
+
+/**
+ * As in .gitignore and rsync, an exclusion without a folder applies at any depth, unless it starts with a slash. A
+ * leading star also stands for no folder. A match has neither rule, because that would select more keys than it names.
+ */
+function anchored(exclusion: string): string {
+  if (/^[/*]/.test(exclusion)) return exclusion;
+  return `${/\/./s.test(exclusion) ? '' : '*'}/${exclusion}`;
 }
 
 /** Tests keys under the prefix by their names alone. */
@@ -35,7 +44,7 @@ export function compilePatterns(
   prefix: string,
 ): (key: string) => boolean {
   const isMatched = match === undefined ? () => true : compileCover([match]);
-  const isExcluded = compileCover(exclude);
+  const isExcluded = compileCover(exclude.map(anchored), '/');
   return (key) => isMatched(key.slice(prefix.length)) && !isExcluded(key.slice(prefix.length));
 }
 
@@ -97,7 +106,9 @@ function matchesAny(pattern: string, trees: Trees): boolean {
 
 /** An exclusion that matches nothing may let a secret through. */
 export function checkExclusions({ exclude = [] }: Patterns, trees: Trees): Risk[] {
-  const unused = exclude.filter((pattern) => !matchesAny(pattern, trees));
+  const unused = exclude.filter((pattern) =>
+    trees.every(({ prefix, keys }) => keys.every(compilePatterns({ exclude: [pattern] }, prefix))),
+  );
   return unused.map((pattern) => ({
     check: 'unused-exclude',
     message: `--exclude ${quoted(pattern)} matches no key in either tree`,

@@ -23,6 +23,9 @@ const spellings: Readonly<Record<string, Spellings>> = {
   get: nullFlags,
   list: nullFlags,
   wait: {},
+  copy: { '--match': ['--include'], '--dry-run': ['-n'], '--prune': ['--delete'] },
+  diff: { '--match': ['--include'], '--exclude': ['-x'] },
+  history: { '--by': ['--author', '--user'] },
   set: {
     '--if-absent': ['--if-rev 0', '--cas 0', '--nx', '--if-not-exists'],
     '--if-rev': ['--cas', '--modify-index'],

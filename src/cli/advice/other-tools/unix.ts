@@ -12,7 +12,7 @@ const backupCaveat = 'a backup is a snapshot file';
 export const unixCommands: ForeignCommands = {
   cat: renamed('get', '<key...>'),
   grep: {
-    flags: ['-r', '-R', '-F', '-ri', '-rl', '-ril'],
+    flags: ['-r', '-R', '-F', '-n', '-ri', '-rl', '-rn', '-ril', '-rin'],
     translate: (operands, flags) => {
       const kept = ['i', 'l'].filter((one) => flags.keys().some((flag) => flag.includes(one)));
       return flags.size === 0
@@ -54,11 +54,7 @@ export const unixCommands: ForeignCommands = {
   'backup save': withCaveat('snapshot save', '<file>', backupCaveat),
   'backup verify': withCaveat('snapshot verify', '<file>', backupCaveat),
   'backup restore': withCaveat('snapshot restore', '<file>', backupCaveat),
-  ...unsupported(
-    'backup list',
-    'backups are ordinary files, and scheduled ones are in the backup-dir of the nodes',
-    "to see what one contains: 'mokv snapshot inspect FILE'",
-  ),
+  'backup list': renamed('snapshot list'),
   restore: withCaveat('snapshot restore', '<file>', 'this replaces every key in the cluster'),
   locks: renamed('lock --list', '[prefix]'),
   ...unsupported(

@@ -27,7 +27,7 @@ export const copyCommand = defineCommand({
     'mokv copy cfg/a.old cfg/a --overwrite',
     'mokv copy -r cfg/prod/ cfg/qa/',
     'mokv copy -r cfg/ cfg/ --to-context prod --overwrite --prune',
-    "mokv copy -r cfg/staging/ cfg/prod/ --overwrite --exclude db/host --exclude '*/password'",
+    "mokv copy -r cfg/staging/ cfg/prod/ --overwrite --exclude db/host --exclude '*password*'",
   ],
   exitCodes: [0, 2, 3, 4, 5, 6, 7, 9],
   notes: `${treeHelp}\n${patternHelp}`,

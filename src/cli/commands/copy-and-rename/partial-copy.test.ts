@@ -39,10 +39,11 @@ describe('with a staging and a production tree', () => {
   });
 
   it.each([
-    ['password', "did you mean '*/password'?"],
+    ['pass', "did you mean '*pass*'?"],
+    ['/password', "did you mean '*/password'?"],
     ['env/s/db/host', 'did you mean db/host?'],
     ['t/db/host', 'did you mean db/host?'],
-    ['/db/host', 'did you mean db/host?'],
+    ['./db/host', 'did you mean db/host?'],
     ['db/pasword', 'did you mean db/password?'],
     ['package.json', 'need quotes in a shell'],
   ])('refuses the unused --exclude %s', async (pattern, hint) => {
@@ -82,6 +83,27 @@ describe('with a staging and a production tree', () => {
     const stdin = 'cd env\ncopy -r s t --match db --exclude db/host --overwrite -y\n';
     expect((await node.run('repl', { stdin })).stdout).toContain('2 updated');
   });
+});
+
+it.each([
+  ['password', 'a:\n  password: t\npassword: t\n'],
+  ['*/password', 'a:\n  password: t\npassword: t\n'],
+  ['/password', 'a:\n  password: s\npassword: t\n'],
+  ['a/password', 'a:\n  password: t\npassword: s\n'],
+])('reads --exclude %s as rsync users expect', async (pattern, yaml) => {
+  const tree = (password: string) => ({ a: { password }, password, z: 1 });
+  await store(tree('s'), tree('t'));
+  await run('copy', `--exclude ${pattern} --overwrite -y`);
+  expect(await target()).toBe(`${yaml}z: 1\n`);
+});
+
+it('says which permanent keys would expire', async () => {
+  await store({ a: 1, b: 1 }, { a: 2, b: 2 });
+  await node.kv.set('env/s/a', '1', { ttlMs: 600_000 });
+  expect((await run('copy', '--overwrite --dry-run')).stderr).toMatch(
+    /1 key \("env\/t\/a"\) .*expire/,
+  );
+  expect((await run('copy', '--overwrite --dry-run --no-ttl')).stderr).not.toContain('expire');
 });
 
 describe('part of a list', () => {
@@ -137,6 +159,10 @@ it('never changes a key that is left out, and does what diff shows', async () =>
     new RegExp(`^env/t/${glob.replaceAll('*', '.*')}${glob.endsWith('/') ? '' : '(/|$)'}`).test(
       key,
     );
+  const excludes = (glob: string, key: string) =>
+    [glob, /\/./.test(glob) ? glob.replace(/^\*\//, '') : `*/${glob}`].some((one) =>
+      covers(one, key),
+    );
   const read = async () => {
     const { entries } = await node.kv.range({ prefix: 'env/t/' });
     return new Map(
@@ -170,7 +196,7 @@ it('never changes a key that is left out, and does what diff shows', async () =>
       [before, after].some((tree) => tree.get(key)?.valueType?.match(/list|map/));
     const isUnmatched = (key: string) => match !== null && !covers(match, key);
     for (const key of changed) {
-      expect(exclude.filter((one) => covers(one, key))).toEqual([]);
+      expect(exclude.filter((one) => excludes(one, key))).toEqual([]);
       if (!isUnmatched(key)) continue;
       expect(isMarker(key)).toBe(true);
       const others = [...before.keys()].filter((one) => one.startsWith(key) && !isMarker(one));

@@ -42,7 +42,8 @@ export const patternFlags = [
 ];
 
 export const patternHelp = `--match and --exclude are relative to the tree, and must match a whole key or folder. * also
-matches /, so '*/password' matches db/password. Quote patterns so that the shell does not expand them.`;
+matches /. An --exclude without a folder, such as password, applies at any depth, and /password
+only at the top. Quote patterns so that the shell does not expand them.`;
 
 export function checkPatterns({ match, exclude = [] }: Patterns): void {
   for (const one of [match, ...exclude]) parsePrefixSelection(undefined, { match: one });
