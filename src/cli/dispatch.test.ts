@@ -388,6 +388,10 @@ describe('help', () => {
     expect(await runCommand(line.split(' '))).toEqual({ exit: 0, stdout, stderr: '' });
   });
 
+  it.each(['-c prod leader', 'leader -c prod'])('asks for the subcommand in %s', async (line) => {
+    expect((await runCommand(line.split(' '))).stderr).toContain('leader requires a subcommand');
+  });
+
   it.each(['exit-codes', 'help exitcodes', '--help exit-codes'])(
     'suggests the topic for %s',
     async (line) => {

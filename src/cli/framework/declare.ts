@@ -1,4 +1,5 @@
 import { Command, type ParseOptionsResult } from 'commander';
+import { sharedFlags } from './arguments/command-name.ts';
 import { addConnectionFlags } from './arguments/connection-options.ts';
 import { repeatable } from './arguments/flags.ts';
 import { endOfFlags, splitWords, type Words } from './arguments/split-words.ts';
@@ -22,9 +23,11 @@ export class DeclaredCommand extends Command {
   override parseOptions(args: string[]): ParseOptionsResult {
     this.words = splitWords(this.options, args);
     const { operands, unknown } = super.parseOptions(args);
-    const hasSubcommand = this.commands.length > 0 && operands.length > 0;
-    // The flags belong to the subcommand, so if that is mistyped, they are not the error.
-    this.allowUnknownOption(hasSubcommand);
+    const isGroup = this.commands.length > 0;
+    const hasSubcommand = isGroup && operands.length > 0;
+    // The flags belong to the subcommand, so if that is mistyped or missing, they are not the error.
+    const lacksSubcommand = isGroup && splitWords(sharedFlags(), unknown).operands.length === 0;
+    this.allowUnknownOption(hasSubcommand || lacksSubcommand);
     if (hasSubcommand) return { operands, unknown };
     // After an unknown flag, commander would look for -h even among the words after `--`.
     return { operands, unknown: unknown.slice(0, endOfFlags(unknown)) };

@@ -15,7 +15,8 @@ function unknownSubcommand(group: Command, path: string): readonly [message: str
   const names = group.commands.map((command) => command.name());
   const [word] = group.args;
   const helpHint = `run 'mokv ${path} --help'`;
-  if (word === undefined) return [`${path} requires a subcommand: ${names.join(', ')}`, helpHint];
+  if (word === undefined || word.startsWith('-'))
+    return [`${path} requires a subcommand: ${names.join(', ')}`, helpHint];
   const nearest = closest(word, names);
   const hint = distance(word, nearest) < 3 ? `did you mean 'mokv ${path} ${nearest}'?` : helpHint;
   return [`unknown command ${quoted(`${path} ${word}`)}`, hint];
