@@ -74,6 +74,10 @@ describe('GossipAccess', () => {
     expect(() => one.forceLeave('n2', false)).toThrow(
       expect.objectContaining({ code: 'CONDITION_FAILED', message: 'n2 is alive' }),
     );
+    one.forceLeave('removed', true);
+    expect(() => one.forceLeave('n9', true)).toThrow(
+      expect.objectContaining({ code: 'NOT_FOUND' }),
+    );
     expect(() => one.rttMs('n1', 'n9')).toThrow(expect.objectContaining({ code: 'NOT_FOUND' }));
   });
 
@@ -153,7 +157,7 @@ async function open(
     },
   });
   pools.push(pool);
-  access.open({ pool, leave });
+  access.open({ pool, leave, isRemoved: (name) => name === 'removed' });
   return pool;
 }
 

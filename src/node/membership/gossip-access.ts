@@ -27,6 +27,7 @@ interface OpenPool {
   readonly pool: GossipNode;
   /** Leaves the gossip pool and the Raft cluster. */
   readonly leave: () => Promise<void>;
+  readonly isRemoved: (name: string) => boolean;
 }
 
 /** Exposes the gossip pool to the gRPC services. They start before gossip, so `open` attaches the pool later. */
@@ -154,8 +155,10 @@ export class GossipAccess implements GossipOperations {
   }
 
   forceLeave(name: string, prune: boolean): void {
-    const { status } = this.#member(name);
-    if (status === 'alive') {
+    // This node prunes a removed member by itself, but Serf peers and older nodes still need the intent.
+    const isPruned =
+      this.#ready().isRemoved(name) && !this.knownMembers.some((one) => one.name === name);
+    if (!isPruned && this.#member(name).status === 'alive') {
       throw new MokvError('CONDITION_FAILED', `${name} is alive`, {
         hint: `a live member cannot be forced out; to make it leave, run: mokv -e ADDR_OF_${name} leave`,
       });

@@ -81,16 +81,20 @@ export function nextStep(view: ClusterView, isDue: (step: Step) => boolean): Ste
  * A broadcast from the leader could be wrong about a node that the others can reach, and mark it as leaving.
  */
 export function membersToPrune({
-  status: { removedMembers, expelled, configuration },
+  status,
   members,
   invited,
 }: Pick<ClusterView, 'status' | 'members' | 'invited'>): ServerId[] {
   const isJoining = (member: Member): boolean =>
-    invited.includes(member.name) || (!!joinTokenOf(member) && !expelled?.has(member.name));
+    invited.includes(member.name) || (!!joinTokenOf(member) && !status.expelled?.has(member.name));
   return members
-    .filter(({ name }) => removedMembers?.has(name) && !serverOf(configuration, name))
+    .filter(({ name }) => isRemoved(status, name))
     .filter((one) => one.status === 'left' || (one.status === 'failed' && !isJoining(one)))
     .map(({ name }) => name);
+}
+
+export function isRemoved({ removedMembers, configuration }: RaftStatus, id: ServerId): boolean {
+  return removedMembers?.has(id) === true && serverOf(configuration, id) === undefined;
 }
 
 function* wantedSteps(plan: Plan): Generator<Step> {

@@ -23,6 +23,7 @@ import {
 } from '../membership/founding-record.ts';
 import { encodeMemoryTag, trackMemberMemory } from '../membership/member-memory.ts';
 import { buildGossipTags } from '../membership/own-tags.ts';
+import { isRemoved } from '../membership/planner.ts';
 import { MembershipReconciler } from '../membership/reconciler.ts';
 import { reconnectPool } from '../membership/reconnect-pool.ts';
 import { Pod } from '../membership/stateful-set/pod.ts';
@@ -103,7 +104,11 @@ export async function startGossip(
   });
   shutdown.add(() => reconciler.close());
   shutdown.add(reconnectPool({ ...parts, id, raft, pool }));
-  gossip.open({ pool, leave: () => leave(pool, parts) });
+  gossip.open({
+    pool,
+    leave: () => leave(pool, parts),
+    isRemoved: (name) => isRemoved(replica.status(), name),
+  });
   shutdown.add(() => gossip.close());
   shutdown.add(trackMemberMemory({ ...parts, pool, quota: parts.node.quota }));
   gossip.subscribe({
