@@ -2,7 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { mokv } from '../../../api/gen/messages.js';
 import { clusterService } from '../../../api/services.ts';
 import { clusterVersions } from '../../../shared/cluster/cluster-identity.ts';
-import { clusterVersionError, leaderChange } from '../../../shared/cluster/leader-errors.ts';
+import {
+  clusterVersionError,
+  leaderChange,
+  notLeaderError,
+} from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import type { BackupSize, ItemTotals } from '../../../shared/keys/backup-size.ts';
 import { byteStringOfText } from '../../../shared/keys/byte-string.ts';
@@ -22,6 +26,7 @@ import type { Journal } from '../../observability/journal.ts';
 import type { StoreSize } from '../../runtime/memory/store-quota.ts';
 import type { Slices } from '../../runtime/pacer/pacer.ts';
 import type { AuditObject } from '../audit.ts';
+import { isLeader } from '../grpc/leader-calls.ts';
 import { clientStream, type Rpc, serverStream } from '../grpc/rpc.ts';
 import type { ServedCall } from '../grpc/served-call.ts';
 import { type LocalNode, reachesVersion, usableClusterVersion } from '../local-node.ts';
@@ -63,6 +68,9 @@ export function snapshotRpcs(options: SnapshotServiceOptions): Rpc[] {
       requires,
       audit: { type: 'admin' },
       handle: async (requests, call) => {
+        // A client that follows redirects would abandon a follower halfway, which looks like a failed restore.
+        if (call.leaderCalls === undefined && node.leader && !isLeader(node))
+          throw notLeaderError(node.leader);
         const restore = new Restore(options, call);
         const restored = await restoreSnapshot(restore, requests);
         const { keys, revision } = restored;
