@@ -158,10 +158,13 @@ function outcomeRecord(outcome: NodeOutcome<NodeReport>): object {
 }
 
 /** Throws the first failure, if any, prefixed with the node ID. */
-export function throwFailure(outcomes: readonly NodeOutcome<unknown>[]): void {
+export function throwFailure(outcomes: readonly NodeOutcome<unknown>[], hint?: string): void {
   const [first, ...others] = failuresOf(outcomes);
   if (first === undefined) return;
   const names = others.map(({ id }) => id).join(', ');
   const rest = names && `; also failed on ${names}`;
-  throw wrapError(first.failure, { message: `${first.id}: ${first.failure.message}${rest}` });
+  throw wrapError(first.failure, {
+    message: `${first.id}: ${first.failure.message}${rest}`,
+    ...(hint && { hint }),
+  });
 }

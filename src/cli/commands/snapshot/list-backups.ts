@@ -12,12 +12,15 @@ import { callEveryNode, failuresOf, successesOf, throwFailure } from '../shared/
 
 export const listCommand = defineCommand({
   sentence: 'List the scheduled backups on all members, newest first.',
-  examples: ['mokv snapshot list', 'ssh NODE sudo cat PATH | mokv snapshot restore - --dry-run'],
+  examples: [
+    'mokv snapshot list',
+    'ssh NODE sudo cat PATH | mokv revert cfg/a --from-backup - --dry-run',
+  ],
   exitCodes: [0, 1, 2, 5, 6],
   notes: `Each path is on its node's machine. Backups of other clusters, such as one that
-this cluster replaced, come last. The command needs no quorum. If a member does
-not respond, it lists the other members' backups and then fails. It reads only
-headers, so check a file with 'mokv snapshot verify'.`,
+this cluster replaced, come last. On a member's machine, the command needs no
+quorum. If a member does not respond, it lists the other members' backups and then
+fails. It reads only headers, so check a file with 'mokv snapshot verify'.`,
   alias: 'ls',
   formats: listFormats,
   schema: ({ z, unixMs }) => {
@@ -64,7 +67,10 @@ async function listBackups(run: Run): Promise<void> {
       run,
       `${id}: omitted ${count(answer.omitted, 'more backup')} in ${answer.directory}`,
     );
-  throwFailure(outcomes);
+  throwFailure(
+    outcomes,
+    'the list is incomplete; to see the rest, look in backup-dir on that machine',
+  );
   if (items.length > 0) return;
   await (answers.some(({ answer }) => answer.directory)
     ? printNote(

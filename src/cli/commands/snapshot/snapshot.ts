@@ -59,6 +59,7 @@ export const command: GroupDeclaration = {
     'mokv snapshot save backup.snap && mokv snapshot verify backup.snap',
     'mokv snapshot save - | gzip > backup.snap.gz',
     'mokv snapshot list',
+    'mokv revert cfg/a --from-backup backup.snap',
     'mokv snapshot restore backup.snap --dry-run',
   ],
   subcommands: {

@@ -90,7 +90,7 @@ export async function issueFile(
     });
     invariant(issued !== undefined, 'an access file must contain a credential');
     const isLocal = !run.options.address && connection.endpoints.every(isLocalOnly);
-    const local = `${connection.endpoints[0]} is only reachable from this machine; for remote use, start the node with --bind-addr 0.0.0.0:8401 or pass --address, and issue another file`;
+    const local = `${connection.endpoints[0]} is only reachable from this machine; for remote use, start the node with 0.0.0.0 as the host of --bind-addr or pass --address, and issue another file`;
     return isLocal ? { ...issued, warnings: [...issued.warnings, local] } : issued;
   });
 }

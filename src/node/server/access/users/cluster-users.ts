@@ -120,7 +120,7 @@ export class ClusterUsers {
     const lag = leader === undefined ? 'has no leader' : 'lags behind the leader';
     const state = isDiverged ? 'has diverged from the majority' : lag;
     return new MokvError('UNAVAILABLE', `${id} ${state} and cannot authenticate cluster users`, {
-      hint: 'try another server; without a quorum, only policy file users with client certificates can connect',
+      hint: "without a quorum, run the command on a member's machine: only policy file users, such as root, can connect",
       metadata: { reason: 'behind' },
     });
   }
