@@ -162,10 +162,14 @@ function formatAction(action: AdminAction, detail: 'withSerials' | undefined): s
   };
   const phrase = phrases[etcdMethods[methodName(action)] ?? methodName(action)];
   if (phrase === undefined) return undefined;
-  const result =
-    outcome === 'OK' ? phrase.replace(/e? /, 'ed ') : `failed to ${phrase}: ${outcome}`;
   const details = [...formatFields(others, detail), origin && `from ${origin}`];
-  return withDetails(`${actor} ${result}`, details);
+  return withDetails(`${actor} ${formatOutcome(phrase, outcome)}`, details);
+}
+
+function formatOutcome(phrase: string, outcome: AdminAction['outcome']): string {
+  if (outcome === 'OK') return phrase.replace(/e? /, 'ed ');
+  if (outcome === 'NOT_LEADER') return `was sent to the leader to ${phrase}`;
+  return `failed to ${phrase}: ${outcome}`;
 }
 
 function formatFields(

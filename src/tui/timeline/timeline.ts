@@ -304,6 +304,9 @@ function mergeAdmin(
   event: Extract<Report, { code: 'admin' }>,
 ): Line | undefined {
   const { outcome, actor, origin, object, seenBy } = event;
+  // A call rejected with NOT_LEADER needs no entry of its own: the client retries on the leader, which records the call
+  // again.
+  if (outcome === 'NOT_LEADER') return timeline.leader?.line;
   if (outcome !== 'OK') return undefined;
   const method = methodName(event);
   let line: Line | undefined;

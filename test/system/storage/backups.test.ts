@@ -146,7 +146,8 @@ describe.concurrent('three nodes with one configuration', () => {
     const follower = leader.id === 'n2' ? n3 : n2;
     await mustRun(follower, ['snapshot', 'restore', releasedBackup, '-y']);
     const restoredOnline = await exported(follower);
-    expect(`${(await follower.run(['events'])).stdout}`).not.toMatch(/RestoreSnapshot.*: [A-Z_]+:/);
+    // The follower redirects the call before it reads any of the backup.
+    expect(`${(await follower.run(['events'])).stdout}`).toContain('RestoreSnapshot: NOT_LEADER');
     expect(restoredOnline.length).toBeGreaterThan(300);
     expect(await once(n1.spawn(), 'close')).toEqual([78, null]);
     expect(n1.log).toContain('n1 was restored from a backup, but founding member');

@@ -122,13 +122,14 @@ export class AuditLog implements AuditRecorder {
 const policyRuleFields = new Set(['added', 'removed']);
 
 /**
- * Builds the `mokv events` entry for an admin action. Returns undefined for other records, for denied calls, which
- * already have an event, and for redirected calls, which get theirs on the leader.
+ * Builds the `mokv events` entry for an admin action. Returns undefined for other records and for denied calls, which
+ * already have an event.
  */
 function toAdminEvent(record: AuditRecord): AdminAction | undefined {
   const { kind, method, object, outcome, actor } = record;
-  if (kind !== 'admin' || ['PERMISSION_DENIED', 'UNAUTHENTICATED', 'NOT_LEADER'].includes(outcome))
+  if (kind !== 'admin' || outcome === 'PERMISSION_DENIED' || outcome === 'UNAUTHENTICATED') {
     return undefined;
+  }
   const details = Object.entries(object)
     .filter(([name]) => !policyRuleFields.has(name))
     .map(([name, value]) => [name, abbreviateDigest(`${value}`)]);
