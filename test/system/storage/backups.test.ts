@@ -41,9 +41,10 @@ describe.concurrent('three nodes with one configuration', () => {
     await first.end('SIGKILL');
 
     const second = await saverAt(1);
-    const [file = ''] = await until('the rotation', async () => {
-      const files = await readdir(join(home, 'backups'));
-      return files.length === 1 ? files : undefined;
+    // The period's first backup stays, in addition to the one that replaces it.
+    const [earlier, file = ''] = await until('the rotation', async () => {
+      const files = (await readdir(join(home, 'backups'))).sort();
+      return files.length === 2 && files.every((one) => one.endsWith('.snap')) ? files : undefined;
     });
     expect(await mustRun(second, ['snapshot', 'verify', join(home, 'backups', file)])).toContain(
       'has 1 key',
@@ -73,7 +74,7 @@ describe.concurrent('three nodes with one configuration', () => {
     expect(await mustRun(second, ['status'])).toMatch(
       /\nbackup: +last backup \w+ ago by n\d\ncluster/,
     );
-    expect(await readdir(join(home, 'backups'))).toEqual([file]);
+    expect((await readdir(join(home, 'backups'))).sort()).toEqual([earlier, file]);
 
     // The first saver is still down. After the others restart without backup-dir, only the log knows that it has one.
     const survivors = nodes.filter((node) => node !== first);
@@ -147,7 +148,7 @@ describe.concurrent('three nodes with one configuration', () => {
     await mustRun(follower, ['snapshot', 'restore', releasedBackup, '-y']);
     const restoredOnline = await exported(follower);
     // The follower redirects the call before it reads any of the backup.
-    expect(`${(await follower.run(['events'])).stdout}`).toContain('RestoreSnapshot: NOT_LEADER');
+    expect(await mustRun(follower, ['events'])).toContain('RestoreSnapshot: NOT_LEADER');
     expect(restoredOnline.length).toBeGreaterThan(300);
     expect(await once(n1.spawn(), 'close')).toEqual([78, null]);
     expect(n1.log).toContain('n1 was restored from a backup, but founding member');
