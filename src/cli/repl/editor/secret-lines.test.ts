@@ -56,6 +56,7 @@ it.each([
   ['set app --field db.password x', ''],
   ['set app x --field=db.pwd', ''],
   ['set app x --field \'db["pass"]\'', ''],
+  ['set app --field spec.env[1].value x', ''],
   ['set dsn x --field host', 'shop/eu/'],
   ['set a postgres://u:x@db', ''],
   ['set a -- "-----BEGIN PRIVATE KEY-----\\nx"', ''],

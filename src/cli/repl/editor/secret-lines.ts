@@ -30,7 +30,8 @@ function fieldNames(words: readonly string[]): string[] {
   const paths = words.filter(
     (word, at) => word.startsWith('--field=') || words[at - 1] === '--field',
   );
-  return paths.flatMap((path) => path.split(/["=[\]]/));
+  // The line does not show whether an entry of a Kubernetes `env` list is a password.
+  return paths.flatMap((path) => path.replace(/\benv\W\d+\W+value$/, 'password').split(/["=[\]]/));
 }
 
 /** Like `writesSecret`, with the cluster's guards. True if the line may write to another cluster, or after Ctrl-C. */
