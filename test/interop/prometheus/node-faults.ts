@@ -18,6 +18,7 @@ const mebibyte = 1024 * 1024;
 
 const [seedPort] = await freePorts(1);
 const wrongSeed = createServer().unref();
+const diskFull = 'mokv_alarms{kind="disk-full",severity="critical"}';
 const secondCluster = 'mokv_alarms{kind="second-cluster",severity="critical"}';
 
 /** Faults that can be reproduced on a single node. */
@@ -107,11 +108,22 @@ export const nodeFaults: readonly Fault[] = [
     isPossible: canMount,
     stages: [
       {
-        act: (cluster) => writeFile(ballastIn(cluster, 'n1'), Buffer.alloc(15 * mebibyte)),
+        act: async (cluster) => {
+          await writeFile(ballastIn(cluster, 'n1'), Buffer.alloc(15 * mebibyte));
+          await cluster.until('n1', 'mokv_disk_available_bytes', (free = 0) => free < 2 * mebibyte);
+        },
         minutes: 6,
         firing: ['MokvDiskNearlyFull n1'],
       },
-      { act: (cluster) => rm(ballastIn(cluster, 'n1')), minutes: 1, firing: [] },
+      {
+        act: async (cluster) => {
+          await rm(ballastIn(cluster, 'n1'));
+          await cluster.until('n1', 'mokv_disk_available_bytes', (free = 0) => free > 2 * mebibyte);
+          await cluster.until('n1', diskFull, (raised) => !raised);
+        },
+        minutes: 1,
+        firing: [],
+      },
     ],
   },
   {
