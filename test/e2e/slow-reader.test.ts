@@ -53,16 +53,21 @@ async function startServer() {
   return { server, env: { HOME: home, MOKV_ENDPOINTS: server.endpoint } };
 }
 
-it('does not count the wait for a reader toward --timeout', async () => {
-  const { env } = await startServer();
-  const value = 'v'.repeat(40_000);
-  const records = Array.from({ length: 150 }, (_, key) => JSON.stringify({ key: `${key}`, value }));
-  await mokv(['import', '-'], { env, stdin: records.join('\n') });
-  const { child, exit, reader } = await runIntoFullPipe('list --values --timeout 2s', env);
-  for (let reports = 0; reports < 21; reports += 1) await once(child, 'message');
-  const output = await text(new Socket({ fd: reader, writable: false }));
-  expect([await exit, output.split(value).length - 1]).toEqual([0, records.length]);
-});
+it.each(['list --values', 'grep v'])(
+  'does not count the wait for a reader toward --timeout: %s',
+  async (line) => {
+    const { env } = await startServer();
+    const value = 'v'.repeat(40_000);
+    const records = Array.from({ length: 150 }, (_, key) =>
+      JSON.stringify({ key: `${key}`, value }),
+    );
+    await mokv(['import', '-'], { env, stdin: records.join('\n') });
+    const { child, exit, reader } = await runIntoFullPipe(`${line} --timeout 2s`, env);
+    for (let reports = 0; reports < 21; reports += 1) await once(child, 'message');
+    const output = await text(new Socket({ fd: reader, writable: false }));
+    expect([await exit, output.split(value).length - 1]).toEqual([0, records.length]);
+  },
+);
 
 it.runIf(process.platform === 'linux').each([
   ['pipe', ['sh', '-c', '{ "$@" || echo failed >&2; } | for n in 1 2; do head -n 1; done', 'sh']],

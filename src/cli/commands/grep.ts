@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { hasKey } from '../../client/keys/read-keys.ts';
-import type { Item, ReadOptions } from '../../client/kv-api.ts';
+import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
 import { MokvError } from '../../shared/errors.ts';
 import { bufferOf } from '../../shared/keys/byte-string.ts';
@@ -30,6 +30,7 @@ import { ReportedExit } from '../framework/exit-codes.ts';
 import { maskerOf } from '../framework/output/masking.ts';
 import { isJson, printNote } from '../framework/output/output.ts';
 import { writeStyledLines } from '../framework/output/styled-output.ts';
+import { type ListedEntry, listEntries } from './shared/keys/list-entries.ts';
 import { isHumanOutput, nullFlag, RecordPrinter } from './shared/keys/record-printer.ts';
 
 const limits = {
@@ -51,6 +52,7 @@ const flags = [
 ];
 
 type GrepRun = Run<typeof flags>;
+type Match = Extract<ListedEntry, { type: 'item' }>;
 
 export const command = defineCommand({
   sentence:
@@ -89,7 +91,8 @@ async function grep(run: GrepRun, text: string, prefix: string | undefined): Pro
     match,
     ignoreCase: Boolean(match && ignoreCase),
   });
-  const { range, matching } = selection;
+  const { range } = selection;
+  const isSilent = Boolean(quiet) && !isJson(run.options.output);
   const printer = new RecordPrinter(run);
   let [hasMatch, isRestricted] = [false, false];
   const onRestricted = (): void => {
@@ -98,18 +101,15 @@ async function grep(run: GrepRun, text: string, prefix: string | undefined): Pro
   await withReadClient(run, async (client, read) => {
     const search = {
       ...read,
-      ...matching,
       valueContains: text,
       ignoreCase,
-      keysOnly,
+      keysOnly: keysOnly || isSilent,
+      limit: isSilent ? 1 : undefined,
       onRestricted,
     };
-    if (quiet && !isJson(run.options.output)) hasMatch = await hasKey(client, range, search);
-    else {
-      for await (const item of client.rangeAll(range, search)) {
-        hasMatch = true;
-        if (item.type === 'item') await printMatch(run, printer, item, text);
-      }
+    for await (const entry of listEntries(client, selection, search)) {
+      hasMatch = true;
+      if (entry.type === 'item' && !isSilent) await printMatch(run, printer, entry, text);
     }
     if (hasMatch) return;
     if (isRestricted) reportPartialRead(run, range, 'a matching key may be hidden');
@@ -133,7 +133,7 @@ function checkSearch({ options }: GrepRun, text: string): void {
 async function printMatch(
   run: GrepRun,
   printer: RecordPrinter,
-  item: Item,
+  item: Match,
   text: string,
 ): Promise<void> {
   const { key, rawKey } = item;
@@ -161,7 +161,7 @@ async function printMatch(
 /** Searches the masked value, so that a line is printed only for a match outside of its secrets. */
 async function findLines(
   run: GrepRun,
-  { key, value }: Item,
+  { key, value }: Match,
   text: string,
 ): Promise<{ readonly lines?: string[]; readonly hidden?: 'secret' | 'binary' }> {
   const shown = (await maskerOf(run, 'search')?.value(key, value)) ?? value;

@@ -1,5 +1,5 @@
 import { underPrefix } from '../../../../client/keys/key-range.ts';
-import type { KeyRange, ReadOptions, RestrictionListener } from '../../../../client/kv-api.ts';
+import type { KeyRange, MatchOptions } from '../../../../client/kv-api.ts';
 import type { KvClient } from '../../../../client/kv-client.ts';
 import { isMissingMethod } from '../../../../client/unsupported-server.ts';
 import { MokvError } from '../../../../shared/errors.ts';
@@ -35,7 +35,7 @@ export const boundsFlags = [
 ];
 type Bounds = Partial<OptionsOf<typeof boundsFlags>>;
 
-interface ListRequest extends ReadOptions, RestrictionListener, Bounds {
+interface ListRequest extends Omit<MatchOptions, 'match'>, Bounds {
   readonly meta?: boolean | undefined;
   readonly keysOnly: boolean;
 }
@@ -50,8 +50,17 @@ export async function* listEntries(
   request: ListRequest,
 ): AsyncGenerator<ListedEntry, void, void> {
   const { limit, reverse, delimiter, keysOnly, revision, kept, meta: authors } = request;
-  const { consistency, maxLagMs, signal, onRestricted } = request;
-  const read = { consistency, maxLagMs, signal, revision, kept, onRestricted };
+  const { consistency, maxLagMs, signal, onRestricted, valueContains, ignoreCase } = request;
+  const read = {
+    consistency,
+    maxLagMs,
+    signal,
+    revision,
+    kept,
+    onRestricted,
+    valueContains,
+    ignoreCase,
+  };
   const options = { ...read, ...matching, limit, reverse, delimiter, keysOnly, authors };
   try {
     await checkAfter(client, request);
@@ -68,7 +77,11 @@ export async function* listEntries(
     }
     return;
   } catch (error) {
-    if (!isMissingMethod(error) || matching.match !== undefined || !canFilterLocally(request))
+    if (
+      !isMissingMethod(error) ||
+      (matching.match ?? valueContains) !== undefined ||
+      !canFilterLocally(request)
+    )
       throw error;
   }
   yield* filterAllKeys(client, prefix, request);
