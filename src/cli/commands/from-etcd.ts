@@ -133,7 +133,7 @@ function resolveEtcdAccess(run: Run<typeof flags>, given: string | undefined): E
     cacert: etcdCacert,
     identity: cert && key ? { cert, key } : undefined,
     user: etcdUser === undefined ? undefined : parseEtcdUser(etcdUser, environment.etcdPassword),
-    patienceMs: options.timeout,
+    idleTimeoutMs: options.timeout,
     signal,
   };
 }

@@ -37,7 +37,7 @@ async function serve(
 function open(endpoints: string[], access: Partial<EtcdAccess> = {}): Promise<EtcdClient> {
   const { signal } = new AbortController();
   const anonymous = { cacert: undefined, identity: undefined, user: undefined };
-  return EtcdClient.open({ ...anonymous, endpoints, patienceMs: 20_000, signal, ...access });
+  return EtcdClient.open({ ...anonymous, endpoints, idleTimeoutMs: 20_000, signal, ...access });
 }
 
 async function read(
@@ -90,14 +90,16 @@ it('does not time out while a response keeps arriving', async () => {
     }, 20);
     stream.on('finish', () => clearInterval(timer)).on('close', () => clearInterval(timer));
   });
-  expect((await read([endpoint], { patienceMs: 1000 })).kvs).toHaveLength(1);
+  expect((await read([endpoint], { idleTimeoutMs: 1000 })).kvs).toHaveLength(1);
 });
 
 it('times out when etcd is silent', async () => {
-  await expect(read([await serve(() => undefined)], { patienceMs: 1000 })).rejects.toMatchObject({
-    code: 'DEADLINE_EXCEEDED',
-    message: expect.stringContaining('no response for 1 s'),
-  });
+  await expect(read([await serve(() => undefined)], { idleTimeoutMs: 1000 })).rejects.toMatchObject(
+    {
+      code: 'DEADLINE_EXCEEDED',
+      message: expect.stringContaining('no response for 1 s'),
+    },
+  );
 });
 
 it('reports a lost connection as UNAVAILABLE', async () => {
@@ -146,7 +148,7 @@ it.each([learner, noLeader, [14, 'etcdserver: server stopped'], [1, 'context can
 it('waits for an election, but not forever', async () => {
   await read([await serveInTurn(noLeader, noLeader, 1n)]);
   const leaderless = await serveInTurn(...Array.from({ length: 100 }, () => noLeader));
-  await expect(read([leaderless], { patienceMs: 1000 })).rejects.toThrow('no leader');
+  await expect(read([leaderless], { idleTimeoutMs: 1000 })).rejects.toThrow('no leader');
 });
 
 it('never continues on another cluster, and names each failure', async () => {

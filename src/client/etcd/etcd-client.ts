@@ -72,7 +72,7 @@ export class EtcdClient implements Disposable {
           failures.push(this.#demote(member, error));
         }
       }
-      giveUpAt ??= performance.now() + this.#access.patienceMs;
+      giveUpAt ??= performance.now() + this.#access.idleTimeoutMs;
       const isElecting = failures.some(({ code }) => code === 'NO_LEADER');
       if (!isElecting || performance.now() >= giveUpAt) throw combine(failures);
       await delay(limits.retryMs);

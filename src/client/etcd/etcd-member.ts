@@ -49,7 +49,7 @@ export interface EtcdAccess {
   readonly identity: { readonly cert: string; readonly key: string } | undefined;
   readonly user: { readonly name: string; readonly password: string } | undefined;
   /** Idle timeout for etcd calls. */
-  readonly patienceMs: number;
+  readonly idleTimeoutMs: number;
   readonly signal: AbortSignal;
 }
 
@@ -120,7 +120,7 @@ export class EtcdMember implements Disposable {
     rpc: Method<Request, unknown, never, Response>,
     request: Request,
   ): AsyncGenerator<Response, void, void> {
-    const { patienceMs, signal } = this.#access;
+    const { idleTimeoutMs, signal } = this.#access;
     if (signal.aborted) throw this.failure('CANCELLED', 'interrupted');
     const metadata = new Metadata();
     // A member without a leader then rejects the call, instead of hanging or serving stale leases.
@@ -137,7 +137,7 @@ export class EtcdMember implements Disposable {
     // Ignore the 'error' event that canceling the call emits, which can arrive after the loop below has exited.
     call.on('error', () => undefined);
     using _ = onAbort(signal, () => call.destroy(this.failure('CANCELLED', 'interrupted')));
-    const idleMessage = `no response for ${patienceMs / 1000} s`;
+    const idleMessage = `no response for ${idleTimeoutMs / 1000} s`;
     const onIdle = (): void => void call.destroy(this.failure('DEADLINE_EXCEEDED', idleMessage));
     let idleTimer = this.#startIdleTimer(onIdle);
     try {
@@ -163,21 +163,21 @@ export class EtcdMember implements Disposable {
    * response can take longer than the timeout on a slow link.
    */
   #startIdleTimer(onIdle: () => void): NodeJS.Timeout {
-    const { patienceMs } = this.#access;
+    const { idleTimeoutMs } = this.#access;
     let bytes = this.#credentials.bytesRead;
     let activeAt = performance.now();
     return setInterval(() => {
       if (this.#credentials.bytesRead !== bytes) activeAt = performance.now();
-      else if (performance.now() - activeAt >= patienceMs) onIdle();
+      else if (performance.now() - activeAt >= idleTimeoutMs) onIdle();
       bytes = this.#credentials.bytesRead;
-    }, patienceMs / 10);
+    }, idleTimeoutMs / 10);
   }
 
   /** Waits for the channel to connect. Unlike `waitForReady`, rejects on the first failure. */
   async #connect(): Promise<void> {
-    const { signal, patienceMs } = this.#access;
+    const { signal, idleTimeoutMs } = this.#access;
     const channel = this.#client.getChannel();
-    const perfDeadline = performance.now() + Math.min(limits.connectMs, patienceMs);
+    const perfDeadline = performance.now() + Math.min(limits.connectMs, idleTimeoutMs);
     // Closing the client changes the channel state, which wakes the loop below.
     using _ = onAbort(signal, () => this.#client.close());
     for (;;) {

@@ -33,7 +33,7 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     // Run the command's steps individually so that the lease can be revoked between them.
     using connection = await EtcdClient.open({
       ...{ endpoints: [old.node.url], cacert: undefined, identity: undefined, user: undefined },
-      ...{ patienceMs: 30_000, signal },
+      ...{ idleTimeoutMs: 30_000, signal },
     });
     const reader = await EtcdReader.begin(connection, 'refused');
     await old.run(`lease revoke ${ending}`);
@@ -94,7 +94,7 @@ describe.runIf(hasEtcd)('mokv from-etcd', { timeout: buildMs }, () => {
     );
     using connection = await EtcdClient.open({
       endpoints: [...new Set([leader, ...etcd.nodes])].map(({ url }) => url),
-      ...{ cacert: undefined, identity: undefined, user: undefined, patienceMs: 30_000, signal },
+      ...{ cacert: undefined, identity: undefined, user: undefined, idleTimeoutMs: 30_000, signal },
     });
     const reader = await EtcdReader.begin(connection, 'refused');
     let keys = 0;
