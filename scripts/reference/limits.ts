@@ -222,8 +222,8 @@ ${limitTable([
 
 ## Slow readers
 
-The reader of \`list\`, \`get --prefix\`, \`export\` or \`history\` may pause for any length of time, as \`less\` does, and so
-may a loop over the library's \`rangeAll\` or \`entries\`. That time does not count toward the timeout.
+The reader of \`list\`, \`get --prefix\`, \`grep\`, \`export\` or \`history\` may pause for any length of time, as \`less\` does,
+and so may a loop over the library's \`rangeAll\` or \`entries\`. That time does not count toward the timeout.
 
 The node cancels a listing that goes unread for ${duration(responses.idleMsMax)}, or sooner if it needs the memory. The client then resumes at
 the same revision, or fails with \`COMPACTED\` if that has left the history. On a busy cluster, write the output to a file
