@@ -9,7 +9,7 @@ const typePatterns = ['core', 'yaml-1.1'].flatMap((schema) =>
   new Schema({ schema }).tags.flatMap((tag) => ('test' in tag && tag.test ? [tag] : [])),
 );
 
-/** Returns the tags, other than that of a string, that some parser gives the text if it is not quoted. */
+/** Returns the non-string tags that a YAML parser may infer for the unquoted text. */
 export function implicitTypes(text: string): string[] {
   return typePatterns.flatMap(({ tag, test }) => (test?.test(text) ? [tag] : []));
 }

@@ -71,7 +71,7 @@ export function reduceUpdate(state: DashboardState, update: Update): DashboardSt
 
 /**
  * Drops the data that the user may no longer see, and leaves a view that the user may not open. Load and events come
- * from several nodes and are sent only once, and masking must go on, so those are kept.
+ * from several nodes and are sent only once, and masking must continue, so those are kept.
  */
 function withDenial(
   before: DashboardState,
