@@ -15,6 +15,8 @@ const limits = {
   /** Consecutive lines shown per side, so that a long removal leaves room for what replaces it. */
   runLines: 500,
   totalCharacters: 100_000,
+  /** Lower than for lines, because each hunk has its own search. */
+  wordEditsMax: 500,
   /** The layout width of JSON and hex dumps, in cells. */
   width: 80,
 } as const;
@@ -89,7 +91,7 @@ function changedLines(sides: string[][]): Line[] {
   const words = sides.map((lines) => lines.slice(0, limits.runLines).join('\n').match(word) ?? []);
   // Lines that replace nothing, or that nothing replaces, have no words to single out.
   const isPaired = sides.every(({ length }) => length > 0);
-  const hunks = isPaired ? [...findHunks(words[0] ?? [], words[1] ?? [])] : [];
+  const hunks = isPaired ? findHunks(words[0] ?? [], words[1] ?? [], limits.wordEditsMax) : [];
   return sides.flatMap(({ length }, at) => {
     const [side, sign] = at === 0 ? (['removed', '- '] as const) : (['added', '+ '] as const);
     const isChanged = new Uint8Array(words[at]?.length ?? 0);

@@ -37,3 +37,21 @@ it('finds hunks that turn one long list into the other', async () => {
     { numRuns: 20 },
   );
 });
+
+const numbered = (name: string, length: number) => Array.from({ length }, (_, at) => name + at);
+
+it('reports only two changes that are far apart', () => {
+  const same = numbered('host', 20_000).join('\n');
+  expect(diffLines(`a\n${same}\nb`, `c\n${same}\nd`)).toEqual(['-a', '+c', '-b', '+d']);
+});
+
+it('does not count lines that only one text has toward its limit', () => {
+  const [a, b] = ['old', 'new'].map((name) => numbered('', 5000).flatMap((n) => [n, name + n]));
+  expect(findHunks(a ?? [], b ?? [])).toHaveLength(5000);
+});
+
+it('replaces everything between the first and last difference when it exceeds its limit', () => {
+  const lines = numbered('', 1000);
+  const hunks = findHunks(['a', ...lines, 'z'], ['a', ...lines.toReversed(), 'z'], 100);
+  expect(hunks).toEqual([[1, 1001, 1, 1001]]);
+});

@@ -1,28 +1,21 @@
-import Table from 'cli-table3';
+import { widthOf } from '../../../terminal/terminal-text.ts';
 
-/** Aligns columns for a terminal, without borders. */
+/** Aligns columns for a terminal, without borders. Each cell must be one line. */
 export function formatTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const none = '';
-  const table = new Table({
-    chars: {
-      top: none,
-      'top-mid': none,
-      'top-left': none,
-      'top-right': none,
-      bottom: none,
-      'bottom-mid': none,
-      'bottom-left': none,
-      'bottom-right': none,
-      left: none,
-      'left-mid': none,
-      mid: none,
-      'mid-mid': none,
-      right: none,
-      'right-mid': none,
-      middle: '  ',
-    },
-    style: { 'padding-left': 0, 'padding-right': 0, head: [], border: [] },
-  });
-  table.push([...head], ...rows.map((row) => [...row]));
-  return `${table.toString().replace(/ +$/gm, '')}\n`;
+  const all = [head, ...rows];
+  // An empty column is one cell wide.
+  const widths = head.map((_, at) =>
+    all.reduce((most, row) => Math.max(most, widthOf(row[at] ?? '')), 1),
+  );
+  const pad = (cell: string, at: number): string =>
+    cell + ' '.repeat(Math.max((widths[at] ?? 0) - widthOf(cell), 0));
+  return all
+    .map(
+      (row) =>
+        `${row
+          .map(pad)
+          .join('  ')
+          .replace(/(?<! ) +$/, '')}\n`,
+    )
+    .join('');
 }
