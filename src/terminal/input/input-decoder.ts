@@ -47,6 +47,8 @@ const nothingHeld = {
 export class InputDecoder {
   #held = nothingHeld;
   #isAfterReturn = false;
+  /** The last characters of an unfinished paste. Searching all of it on each read would take quadratic time. */
+  #pasteTail: string | undefined;
 
   /** How long the input may pause before `expire` is due, or undefined for no limit. */
   get waitMs(): number | undefined {
@@ -66,6 +68,14 @@ export class InputDecoder {
 
   /** Decodes the next read. Drops unknown sequences, such as the reply to an editor's terminal query. */
   push(chunk: string): readonly Input[] {
+    const tail = this.#pasteTail && this.#pasteTail + chunk;
+    if (tail === undefined || tail.includes(paste.end)) return this.#decode(chunk);
+    this.#pasteTail = tail.slice(-paste.end.length);
+    this.#held = { ...this.#held, text: this.#held.text + chunk };
+    return [];
+  }
+
+  #decode(chunk: string): readonly Input[] {
     const held = this.#held;
     const text = held.text + (this.#isAfterReturn ? chunk.replace(/^\n/, '') : chunk);
     const isKeys =
@@ -76,16 +86,21 @@ export class InputDecoder {
     this.#isAfterReturn = rest === '' && text.endsWith('\r');
     const isSame = !isKeys && tokens.length === 0;
     const isTypable = rest.length <= 2 || (isSame && held.isTypable && chunk.length === 1);
+    this.#pasteTail = tailOfPaste(rest);
     this.#held = {
       ...(isSame ? held : nothingHeld),
       text: rest,
-      isTypable: isTypable && !rest.startsWith(paste.start),
+      isTypable: isTypable && this.#pasteTail === undefined,
     };
     const inputs = tokens.flatMap(decode);
     return held.isEscapeReported && !isKeys && !isSame
       ? [{ type: 'falseEscape' }, ...inputs]
       : inputs;
   }
+}
+
+function tailOfPaste(text: string): string | undefined {
+  return text.startsWith(paste.start) ? text.slice(-paste.end.length) : undefined;
 }
 
 /** `rest` is an incomplete sequence or paste. */
