@@ -315,3 +315,18 @@ describe('work', async () => {
     expect(`${await template([])}${await template([])}`).toBe('xx');
   });
 });
+
+it('does not move the remaining tokens each time it takes one', () => {
+  const { shift } = Array.prototype;
+  let moved = 0;
+  Array.prototype.shift = function (this: unknown[]) {
+    moved += this.length;
+    return shift.call(this);
+  };
+  try {
+    parseTemplate('{% if key.a %}x{% endif %}'.repeat(1000), 'in');
+  } finally {
+    Array.prototype.shift = shift;
+  }
+  expect(moved).toBeLessThan(100_000);
+});

@@ -3,8 +3,10 @@ import {
   Liquid,
   LiquidError,
   type Template as Node,
+  Parser,
   RenderError,
   type Token,
+  type TopLevelToken,
   UndefinedVariableError,
   Value,
 } from 'liquidjs';
@@ -97,13 +99,20 @@ class StrictAssignTag extends AssignTag {
   override liquid = strict;
 }
 
+/** Liquid takes each token with `shift`, which moves all the others in a long array. */
+class LinearParser extends Parser {
+  override parseTokens(tokens: TopLevelToken[]): Node[] {
+    return super.parseTokens(Object.assign(tokens.toReversed(), { shift: tokens.pop }));
+  }
+}
+
 function assignsData(node: Node): boolean {
   return [...(node.localScope?.() ?? [])].some(({ content }) => content === 'data');
 }
 
 function parse(liquid: Liquid, text: string, path: string): Node[] {
   try {
-    return liquid.parse(text);
+    return new LinearParser(liquid).parse(text);
   } catch (cause) {
     throw templateError(path, text, cause);
   }
