@@ -61,6 +61,17 @@ it('runs a nested script with .read', async () => {
   expect(await repl('get f')).toMatchObject({ stdout: '1' });
 });
 
+it('refuses a script that reads itself through another, but not one that is read twice', async () => {
+  const [first, second] = [join(home, 'first'), join(home, 'second')];
+  await writeFile(first, `.read ${second}\n`);
+  await writeFile(second, `.read ${first}\n`);
+  const { code, stderr } = await repl(`.read ${first}`);
+  expect(code).toBe(2);
+  expect(stderr.match(/reads itself/g)).toHaveLength(1);
+  await writeFile(second, 'incr twice\n');
+  expect(await repl(`.read ${first}\n.read ${first}`)).toMatchObject({ code: 0, stdout: '1\n2\n' });
+});
+
 it('applies a transaction atomically', async () => {
   expect(await repl('multi\nset t/a 1; set t/b 2\nget t/a; delete t/b\nexec')).toEqual({
     code: 0,

@@ -194,7 +194,7 @@ function createShell(session: Session): Shell {
   return {
     session,
     runCommand: (words) => runCommand(session, words),
-    runFile: (path) => session.asScript(() => runScriptText(session, createReadStream(path))),
+    runFile: (path) => session.asScript(path, () => runScriptText(session, createReadStream(path))),
   };
 }
 

@@ -82,7 +82,8 @@ export class Session {
   #previousPrefix: string | undefined;
   #hasRunCd = false;
   #isFolderUnknown = false;
-  #scriptDepth = 0;
+  /** The paths of the scripts that are running. */
+  readonly #scripts = new Set<string>();
   #isExiting = false;
 
   constructor(options: SessionOptions) {
@@ -141,7 +142,7 @@ export class Session {
   }
 
   get #isTyped(): boolean {
-    return this.options.terminal !== undefined && this.#scriptDepth === 0;
+    return this.options.terminal !== undefined && this.#scripts.size === 0;
   }
 
   /**
@@ -203,7 +204,7 @@ export class Session {
 
   /** The terminal available to the current command. Undefined in scripts and pipelines. */
   get terminal(): SessionTerminal | undefined {
-    return this.output.pipe === undefined && this.#scriptDepth === 0
+    return this.output.pipe === undefined && this.#scripts.size === 0
       ? this.options.terminal
       : undefined;
   }
@@ -220,12 +221,17 @@ export class Session {
   }
 
   /** Runs `work` in script mode, where the pager and editor are unavailable. */
-  async asScript(work: () => Promise<number>): Promise<number> {
-    this.#scriptDepth += 1;
+  async asScript(path: string, work: () => Promise<number>): Promise<number> {
+    if (this.#scripts.has(path)) {
+      throw new MokvError('USAGE', `the script ${quoted(path)} reads itself`, {
+        hint: 'remove the .read that leads back to it',
+      });
+    }
+    this.#scripts.add(path);
     try {
       return await work();
     } finally {
-      this.#scriptDepth -= 1;
+      this.#scripts.delete(path);
     }
   }
 
