@@ -1,5 +1,4 @@
 import { dirname, join, resolve } from 'node:path';
-import { visit } from 'yaml';
 import { isClusterId } from '../../shared/cluster/cluster-identity.ts';
 import { MokvError, messageOf } from '../../shared/errors.ts';
 import {
@@ -10,7 +9,7 @@ import {
   isPlainObject,
 } from '../../shared/formats/check-fields.ts';
 import type { TextPosition } from '../../shared/formats/text.ts';
-import { parseYamlDocument } from '../../shared/formats/yaml.ts';
+import { checkAliases, parseYamlDocument } from '../../shared/formats/yaml.ts';
 import { parseHostPort, withDefaultPort } from '../../shared/net/host-port.ts';
 import { hasSecret } from '../../shared/text/secret-text.ts';
 import { systemCa } from './connection-environment.ts';
@@ -87,15 +86,10 @@ interface FileLocation {
 export function parseContexts(text: string, location: FileLocation): SavedContexts {
   const syntaxError = ({ line, col }: TextPosition, what: string) =>
     configError(location, `${what} at line ${line}, column ${col}`);
-  const { document, positionOf } = parseYamlDocument(text, {}, syntaxError);
-  // `toJS` would throw an error that quotes the alias.
-  visit(document, {
-    Alias: (_, node) => {
-      if (!node.resolve(document))
-        throw syntaxError(positionOf(node.range?.[0]), 'undefined alias');
-    },
-  });
-  const file: Partial<SavedContexts> = document.toJS() ?? {};
+  // Without merge keys, an alias is never copied, so their number needs no limit.
+  const parsed = parseYamlDocument(text, { schema: 'core', resolveKnownTags: false }, syntaxError);
+  checkAliases(parsed, syntaxError);
+  const file: Partial<SavedContexts> = parsed.document.toJS({ maxAliasCount: -1 }) ?? {};
   const problem = validateFields('the file', file, fileChecks);
   if (problem !== undefined) throw configError(location, problem);
   const { current, contexts = {} } = file;

@@ -1,7 +1,7 @@
-import { type Document, isAlias, isCollection, isMap, isScalar, isSeq, visit } from 'yaml';
+import { type Document, isCollection, isMap, isScalar, isSeq } from 'yaml';
 import { MokvError } from '../errors.ts';
 import type { TextPosition } from './text.ts';
-import { parseYamlStream } from './yaml.ts';
+import { checkAliases, parseYamlStream } from './yaml.ts';
 
 /**
  * Returns the syntax error if an edit turns a YAML document into invalid YAML. Prose, .properties and mail headers can
@@ -31,17 +31,9 @@ function parse(text: string): readonly Document[] | MokvError {
   const createError = ({ line, col }: TextPosition, what: string) =>
     new MokvError('USAGE', `line ${line}, column ${col}: ${what}`);
   try {
-    return parseYamlStream(text, {}, createError).map(({ document, positionOf }) => {
-      // The parser leaves aliases unresolved.
-      const anchors = new Set<string | undefined>();
-      visit(document, {
-        Node(_, node) {
-          if (!isAlias(node)) anchors.add(node.anchor);
-          else if (!anchors.has(node.source))
-            throw createError(positionOf(node.range?.[0]), 'undefined alias');
-        },
-      });
-      return document;
+    return parseYamlStream(text, {}, createError).map((parsed) => {
+      checkAliases(parsed, createError);
+      return parsed.document;
     });
   } catch (error) {
     if (error instanceof MokvError) return error;

@@ -4,6 +4,7 @@ import {
   type Document,
   type DocumentOptions,
   type ErrorCode,
+  isAlias,
   isScalar,
   Lexer,
   type ParseOptions,
@@ -76,6 +77,21 @@ export function parseYamlStream(
   const [first = empty, ...others] = parsed;
   invariant(first !== undefined, 'the YAML composer must yield at least one document');
   return [first, ...others];
+}
+
+/** The parser leaves aliases unresolved, and the library's later error would quote the alias. */
+export function checkAliases(
+  { document, positionOf }: ParsedYaml,
+  createError: ErrorFactory,
+): void {
+  const anchors = new Set<string | undefined>();
+  visit(document, {
+    Node(_, node) {
+      if (!isAlias(node)) anchors.add(node.anchor);
+      else if (!anchors.has(node.source))
+        throw createError(positionOf(node.range?.[0]), 'undefined alias');
+    },
+  });
 }
 
 function isEmpty({ contents, errors }: Document.Parsed): boolean {

@@ -1,7 +1,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { type Document, parseDocument } from 'yaml';
+import { type Alias, type Document, isAlias, type Node, parseDocument, visit } from 'yaml';
 import { systemCa } from '../../../client/contexts/connection-environment.ts';
 import {
   contextFilePath,
@@ -249,7 +249,7 @@ export async function changeContexts(
     async (old) => {
       saved = parseContexts(old, place);
       const document = parseDocument(old);
-      change(document, saved);
+      withAliasesExpanded(document, () => change(document, saved));
       const text = document.toString();
       remaining = parseContexts(text, place);
       await makePrivateDirectory(dirname(path));
@@ -263,6 +263,26 @@ export async function changeContexts(
     if (isImported && !kept.includes(file)) await rm(file, { force: true });
   }
   await removeUnusedMembers(path, remaining);
+}
+
+/** Keeps a change to one context from affecting another. Each alias that still has the right value is put back. */
+function withAliasesExpanded(document: Document, change: () => void): void {
+  const aliases = new Map<Node, Alias>();
+  const replaceNodes = (replace: (node: Node, anchors: Map<unknown, Node>) => Node | undefined) => {
+    const anchors = new Map<unknown, Node>();
+    visit(document, { Node: (_, node) => replace(node, anchors.set(node.anchor, node)) });
+  };
+  replaceNodes((node, anchors) => {
+    if (!isAlias(node)) return undefined;
+    const copy = document.createNode(anchors.get(node.source)?.toJSON());
+    aliases.set(copy, node);
+    return copy;
+  });
+  change();
+  replaceNodes((node, anchors) => {
+    const alias = aliases.get(node);
+    return alias && `${anchors.get(alias.source)}` === `${node}` ? alias : undefined;
+  });
 }
 
 async function removeUnusedMembers(path: string, { contexts }: SavedContexts): Promise<void> {

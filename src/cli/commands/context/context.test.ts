@@ -319,6 +319,44 @@ describe('the resolved connection', () => {
   });
 });
 
+describe('a contexts file with aliases', () => {
+  const start = 'contexts:\n  dev: &base\n    endpoints: [ a:1 ]\n';
+  const dev = { endpoints: ['a:1'] };
+  const changed = { ...dev, production: true };
+
+  it('may have many', async () => {
+    await save(start + Array.from({ length: 120 }, (_, at) => `  c${at}: *base\n`).join(''));
+    expect(JSON.parse((await mokv('context list -j')).stdout).contexts).toHaveLength(121);
+  });
+
+  it.each([
+    [`${start}  qa: *bsae`, 'undefined alias at line 4, column 7'],
+    ['%YAML 1.1\n---\ncontexts:\n  dev: &a { <<: *a }', 'contexts.dev: '],
+  ])('is rejected by name: %j', async (text, message) => {
+    await save(text);
+    const { stderr } = await mokv('context list');
+    expect(stderr).toContain(message);
+    expect(stderr).not.toContain('internal error');
+  });
+
+  it.each([
+    ['set qa --production', { dev, qa: changed }],
+    ['set dev --production', { dev: changed, qa: dev }],
+    ['remove dev', { qa: dev }],
+    ['rename dev old', { old: dev, qa: dev }],
+  ])('changes only one context for %j', async (line, contexts) => {
+    await save(`${start}  qa: *base\n`);
+    expect(await mokv(`context ${line}`)).toMatchObject({ exit: 0 });
+    expect(parse(await readFile(file, 'utf8'))).toEqual({ contexts });
+  });
+
+  it('keeps those that a change does not affect', async () => {
+    await save(`${start}  qa: *base # same\n`);
+    await mokv('context use qa');
+    expect(await readFile(file, 'utf8')).toBe(`${start}  qa: *base # same\ncurrent: qa\n`);
+  });
+});
+
 async function save(text: string): Promise<void> {
   await mkdir(join(home, '.config', 'mokv'), { recursive: true });
   await writeFile(file, text, { mode: 0o600 });
