@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import type { CommandEntry } from '../../src/cli/framework/command-context.ts';
 import { commandPaths } from '../../src/cli/framework/commander-tree.ts';
-import { topics } from '../../src/cli/framework/help/topics.ts';
 import { loadCommands, shownEntries } from '../build/load-commands.ts';
 import { code, inline, table } from './markdown.ts';
 
@@ -11,17 +10,12 @@ export async function commandsPage(): Promise<string> {
     const rows = entries.map((entry) => buildRow(entry, commands));
     return `## ${group}\n\n${table(['Command', 'Description'], rows)}`;
   });
-  const topicRows = Object.entries(topics).map(([name, text]) => [code(`mokv help ${name}`), text]);
   return `# Commands
 
-This page lists all \`mokv\` commands with their subcommands. Run \`mokv COMMAND --help\` for descriptions, flags,
-examples and [exit codes](exit-codes.md).
+Run \`mokv COMMAND --help\` for a command's flags, examples and [exit codes](exit-codes.md), and \`mokv help --all\` for
+the list of help topics.
 
 ${sections.join('\n\n')}
-
-## Help topics
-
-${table(['Command', 'Description'], topicRows)}
 `;
 }
 

@@ -54,17 +54,18 @@ export function configurationPage(): string {
     const rows = configKeyNames.filter((key) => configKeys[key].topic === topic).map(keyRow);
     return `## ${heading}\n\n${table(['Setting', 'Description', 'Values', 'Default'], rows)}`;
   });
-  const variables = Object.entries(variableMeanings).map(([key, meaning]) => [
-    code(variableNames[key as VariableKey]),
-    inline(meaning),
-  ]);
+  const variables = Object.entries(variableMeanings)
+    .map(([key, meaning]) => [variableNames[key as VariableKey], meaning] as const)
+    .filter(([name]) => /^(MOKV|ETCDCTL)_/.test(name))
+    .map(([name, meaning]) => [code(name), inline(meaning)]);
   return `${introduction}
 
 ${sections.join('\n\n')}
 
 ## Clients
 
-All other \`mokv\` commands read the environment variables below. Empty variables are treated as unset.
+All other \`mokv\` commands read the variables below, and treat empty ones as unset. \`mokv help environment\` also
+lists the standard ones that they honor, such as \`NO_COLOR\`, \`EDITOR\` and \`XDG_CONFIG_HOME\`.
 
 The order of precedence is flags, environment variables, the current context, then defaults. A context selected with
 \`--context\` has the precedence of a flag, so it overrides environment variables. Run \`mokv context show --resolved\` to

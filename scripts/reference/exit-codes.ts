@@ -18,14 +18,11 @@ export function exitCodesPage(): string {
   ]);
   return `# Exit codes
 
-This page lists the \`mokv\` exit codes. Each error code links to its cause and fix.
-
 ## Commands
 
 ${codeTable('client', [0, ...clientCodes])}
 
-Exit code 7 is the only one that leaves a write's outcome unknown, so check whether the write was applied before
-retrying. After exit code 6, the write was not applied and is safe to retry.
+After exit code 6, a write is safe to retry. Only after exit code 7 must you first check whether it was applied.
 
 An empty listing counts as success, as does deleting a key that does not exist. A command that performs several
 operations exits with the code of the first failure, and does not roll back earlier operations.

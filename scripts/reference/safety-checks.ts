@@ -12,7 +12,7 @@ const descriptions: Record<SafetyCheck, readonly [detects: string, intent: strin
   ],
   'flag-as-value': [
     'A flag lacks its value and consumes the next flag, as in `-m $UNSET -c staging`',
-    '`--note=--json`',
+    '`--note=-c`',
   ],
   'ignored-condition': [
     'A write would ignore `--dry-run` or a condition: `-m $UNSET --dry-run`, or `-modify-index` without `-cas`',
