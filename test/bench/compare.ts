@@ -62,24 +62,24 @@ function resolveCommit(revision: string): string {
 async function compare(commit: string, settings: CompareSettings): Promise<void> {
   if (process.platform !== 'linux') throw new Error('bench:compare needs Linux: it reads /proc');
   const builds = await buildBoth(commit);
-  const comparisons = settings.loads.map((load) => ({ ...load, rounds: [] as Round[] }));
+  const comparisons = settings.loads.map((load) => ({ ...load, starts: [] as Round[][] }));
   try {
-    // Identical builds differ by several percent from one process start to the next.
+    // Identical builds differ by up to a fifth from one process start to the next.
     for (let started = 1; started <= settings.clusters; started += 1) {
       log(`starting pair ${started} of ${settings.clusters}`);
       await using cleanup = new AsyncDisposableStack();
       const clusters = await startBoth(builds, settings, cleanup);
       const keys = await fillBoth(clusters, settings);
-      for (const { rounds, ...load } of comparisons)
-        rounds.push(...(await measureRounds(clusters, { ...load, keys }, settings)));
+      for (const { starts, ...load } of comparisons)
+        starts.push(await measureRounds(clusters, { ...load, keys }, settings));
     }
   } finally {
     // The rounds that finished before a failure are still valid.
-    const measured = comparisons.filter(({ rounds }) => rounds.length > 0);
+    const measured = comparisons.filter(({ starts }) => starts.length > 0);
     const sections = [
       `${describeMachine()}. ${shapeText(workload)}, ${countText(settings.keys)} keys. Clusters per build: ${settings.clusters}. Rounds per cluster: ${settings.rounds}.`,
       formatComparisons(commit, measured),
-      `Median server CPU per operation. A ratio above 1 means that the working tree uses more than ${commit}.`,
+      `Server CPU per operation: the mean of each pair's median round. A ratio above 1 means that the working tree uses more than ${commit}.`,
     ];
     if (measured.length > 0) process.stdout.write(`${sections.join('\n\n')}\n`);
   }

@@ -13,8 +13,8 @@ const measured: Measured = {
   longWaits: [],
 };
 
-function formatRow(...rounds: Round[]): string | undefined {
-  return formatComparisons('abc1234', [{ scenario: 'get', inFlight: 128, rounds }]).split('\n')[2];
+function formatRow(...starts: Round[][]): string | undefined {
+  return formatComparisons('abc1234', [{ scenario: 'get', inFlight: 128, starts }]).split('\n')[2];
 }
 
 it('counts the CPU of all nodes, without the client', () => {
@@ -30,11 +30,17 @@ it.each([
 });
 
 it('reports the median of the ratios, not the ratio of the medians', () => {
-  expect(formatRow([20, 10], [30, 30], [90, 30])).toBe(
-    '| get | 128 | 2.00 | 1.50 to 2.50 | 30.0 | 30.0 |',
-  );
+  expect(
+    formatRow([
+      [20, 10],
+      [30, 30],
+      [90, 30],
+    ]),
+  ).toBe('| get | 128 | 2.00 | n/a | 30.0 | 30.0 |');
 });
 
-it('reports no spread for a single round', () => {
-  expect(formatRow([10, 20])).toBe('| get | 128 | 0.50 | n/a | 10.0 | 20.0 |');
+it('averages the starts, so that one slow start counts', () => {
+  expect(formatRow([[10, 10]], [[10, 10]], [[16, 10]])).toBe(
+    '| get | 128 | 1.20 | 1.00 to 1.60 | 12.0 | 10.0 |',
+  );
 });

@@ -8,7 +8,7 @@ export const workload = { nodes: 3, security: 'TLS', valueBytes: 128 } as const;
 const inFlightMax = 128;
 const defaultLoads = 'set,get,pipeline,lone-set';
 const full = {
-  clusters: 3,
+  clusters: 5,
   rounds: 4,
   warmUpRounds: 4,
   warmUpMs: 200,
