@@ -75,15 +75,15 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   let untyped = 0;
   // Once keys have been sent, answering no could not leave the store unchanged.
   const onRisk = (risk: Risk) => (sent === 0 ? checkSafety : warnOrRefuse)(run, risk);
-  async function* items(keepsTypes: boolean): AsyncGenerator<ImportedItem, void, void> {
+  async function* batches(keepsTypes: boolean): AsyncGenerator<ImportedItem[], void, void> {
     await checkFile(run, file);
-    for await (const item of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
-      if (item.valueType && !keepsTypes) untyped += 1;
+    for await (const read of reader.items(readJsonRecords(openInput(run, file)), onRisk)) {
+      if (!keepsTypes) untyped += read.filter(({ valueType }) => valueType).length;
       // Without its type, a marker would be delivered as an empty value.
-      if (isMarker(item) && !keepsTypes) continue;
-      yield withPrefix(run, item);
-      progress.add(1);
-      sent += 1;
+      const items = keepsTypes ? read : read.filter((item) => !isMarker(item));
+      yield withPrefix(run, items);
+      progress.add(items.length);
+      sent += items.length;
     }
   }
   const onProgress = (done: { readonly sent: number }): void => {
@@ -93,12 +93,12 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
     const write = dryRun ? call : await inChangeset(client, call);
     const keepsTypes = await client.recordsValueTypes(call);
     const options = { ...write, ifAbsent, dryRun, onProgress };
-    return client.import(items(keepsTypes), options).catch((error: unknown) => {
+    return client.import(batches(keepsTypes), options).catch((error: unknown) => {
       const written = error instanceof MokvError ? Number(error.metadata.written) : 0;
       if (error instanceof MokvError && written > 0)
         throw wrapError(error, { message: `${error.message}; ${count(written, 'key')} imported` });
       if (!hasCode(error, 'USAGE')) throw error;
-      if (sent === 0) throw withApplyHint(run, error, file);
+      if (!reader.hasKeys) throw withApplyHint(run, error, file);
       // The client reports an error in the input only between batches, so the count is exact.
       const message = `${error.message}; ${count(processed, 'key')} imported before this error`;
       throw wrapError(error, { message });
@@ -110,10 +110,11 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   reader.rejectBinaryKeys();
 }
 
-function withPrefix(run: Run<typeof flags>, item: ImportedItem): ImportedItem {
-  const { prefix = '' } = run.options;
-  const prefixed = { ...item, key: checkKey(`${prefix}${item.key}`) };
-  warnOrRefuse(run, ...checkSiblings(prefix, [prefixed], run.options));
+function withPrefix(run: Run<typeof flags>, items: ImportedItem[]): ImportedItem[] {
+  const { prefix } = run.options;
+  if (!prefix) return items;
+  const prefixed = items.map((item) => ({ ...item, key: checkKey(`${prefix}${item.key}`) }));
+  warnOrRefuse(run, ...checkSiblings(prefix, prefixed, run.options));
   return prefixed;
 }
 
@@ -132,16 +133,18 @@ function withApplyHint(run: Run<typeof flags>, error: MokvError, file: string): 
 async function checkFile(run: Run<typeof flags>, file: string): Promise<void> {
   if (file === '-' || (await isStream(file))) return;
   const { prefix = '', format, includeSiblings } = run.options;
-  const records = readJsonRecords(openInput(run, file));
+  const batches = readJsonRecords(openInput(run, file));
   if (endsMidSegment(prefix) && !includeSiblings) {
-    for await (const item of new ExportReader(format).items(records, () => undefined))
-      withPrefix(run, item);
+    for await (const items of new ExportReader(format).items(batches, () => undefined))
+      withPrefix(run, items);
     return;
   }
-  for await (const record of records) {
-    // The reader has better errors for a file that is not an export.
-    if (!record.text.startsWith('{')) return;
-    rejectFailedExport(record);
+  for await (const records of batches) {
+    for (const record of records) {
+      // The reader has better errors for a file that is not an export.
+      if (!record.text.startsWith('{')) return;
+      rejectFailedExport(record);
+    }
   }
 }
 

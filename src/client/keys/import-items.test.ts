@@ -3,6 +3,7 @@ import { clusterForEachTest } from '../../../test/support/client/client-cluster.
 import type { ImportedItem } from '../kv-api.ts';
 
 const context = clusterForEachTest(2);
+const partItems = 4096;
 
 describe('import', () => {
   it('sets all items at the leader', async () => {
@@ -17,8 +18,8 @@ describe('import', () => {
     const onProgress = () => {
       cluster.leader = cluster.servers.find((server) => server !== cluster.leader);
     };
-    const result = await context.client().import(numbered(4096), { onProgress });
-    expect(result).toEqual({ written: 4096, skipped: 0, revision: 4096 });
+    const result = await context.client().import(numbered(9000), { onProgress });
+    expect(result).toEqual({ written: 9000, skipped: 0, revision: 9000 });
   });
 
   it('resumes in the middle of a part, and applies each item once', async () => {
@@ -47,7 +48,7 @@ describe('import', () => {
     cluster.successor = context.server(1);
     const firstPart = Promise.withResolvers<unknown>();
     const items = async function* (): AsyncGenerator<ImportedItem, void, void> {
-      yield* numbered(1024);
+      yield* numbered(partItems);
       await firstPart.promise;
       // This round trip ensures that any call opened by the import has reached the server.
       await client.set('other', Buffer.from('v'));
@@ -57,7 +58,7 @@ describe('import', () => {
     };
     const client = context.client([0, 1]);
     const result = await client.import(items(), { onProgress: firstPart.resolve });
-    expect(result).toMatchObject({ written: 1025 });
+    expect(result).toMatchObject({ written: partItems + 1 });
   });
 
   it('honors its deadline, its signal and client close while the source is idle', async () => {
@@ -73,39 +74,39 @@ describe('import', () => {
   });
 
   it('counts skipped duplicates in a dry run, however far apart they are', async () => {
-    const items = [...numbered(2000), ...numbered(3)];
+    const items = [...numbered(5000), ...numbered(3)];
     const result = await context.client().import(items, { ifAbsent: true, dryRun: true });
-    expect(result).toEqual({ written: 2000, skipped: 3, revision: 0 });
+    expect(result).toEqual({ written: 5000, skipped: 3, revision: 0 });
   });
 
   it('does not report that nothing was written when the leader is lost midway', async () => {
     const onProgress = () => {
       context.cluster.leader = undefined;
     };
-    const importing = context.client().import(numbered(2000), { onProgress, patienceMs: 2000 });
+    const importing = context.client().import(numbered(5000), { onProgress, patienceMs: 2000 });
     await expect(importing).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });
-    expect(context.cluster.store.items.size).toBe(1024);
+    expect(context.cluster.store.items.size).toBe(partItems);
   });
 
   it('prefetches one part, but only after the current part is sent', async () => {
     let read = 0;
     const items = function* () {
-      for (const item of numbered(5000)) {
+      for (const item of numbered(9000)) {
         read += 1;
         yield item;
       }
     };
     context.server(1).stop();
     await expect(context.client([1]).import(items(), { timeoutMs: 300 })).rejects.toThrow();
-    expect(read).toBe(1024);
+    expect(read).toBe(partItems);
 
     read = 0;
     const barrier = Promise.withResolvers<void>();
     context.server(0).readBarrier = () => barrier.promise;
     const importing = context.client().import(items(), { dryRun: true });
-    await expect.poll(() => read).toBe(2048);
+    await expect.poll(() => read).toBe(2 * partItems);
     barrier.resolve();
-    expect(await importing).toMatchObject({ written: 5000 });
+    expect(await importing).toMatchObject({ written: 9000 });
   });
 
   it('does not report that a dry run may have set keys', async () => {
@@ -114,19 +115,27 @@ describe('import', () => {
     await expect(importing).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
   });
 
+  it('takes arrays and single items from an asynchronous source', async () => {
+    const items = async function* () {
+      yield [...numbered(5000)];
+      yield [];
+      yield { key: 'last', value: 'v' };
+    };
+    expect(await context.client().import(items())).toMatchObject({ written: 5001 });
+  });
+
   it('imports nothing', async () => {
     expect(await context.client().import([])).toEqual({ written: 0, skipped: 0, revision: 0 });
   });
 
   it("fails with its source's error and keeps the keys already written", async () => {
     const broken = async function* (): AsyncGenerator<ImportedItem, void, void> {
-      yield* numbered(1100);
-      // The client sends 1024 keys at a time.
-      await expect.poll(() => context.cluster.store.items.size).toBe(1024);
+      yield* numbered(partItems + 100);
+      await expect.poll(() => context.cluster.store.items.size).toBe(partItems);
       throw new Error('the file ends in the middle of a line');
     };
     await expect(context.client().import(broken())).rejects.toThrowError('middle of a line');
-    expect(context.cluster.store.items.size).toBe(1024);
+    expect(context.cluster.store.items.size).toBe(partItems);
   });
 });
 

@@ -23,15 +23,25 @@ import { setRequest } from './kv-messages.ts';
 const limits = {
   /**
    * Size limits for one part (batch) of an import. Each part is sent as one call and kept in memory until the server
-   * acknowledges all of it.
+   * acknowledges all of it. The server writes it in several overlapping batches.
    */
-  partItemsMax: 1024,
+  partItemsMax: 4096,
   partBytesMax: 512 * 1024,
 } as const;
 
-const optionalFields = { ttlMs: isDuration, valueType: isValueType };
+/** The key and the value are checked separately. Naming them here saves testing each for a misspelled field. */
+const checkedLater = (): undefined => undefined;
+const itemFields = {
+  key: checkedLater,
+  value: checkedLater,
+  ttlMs: isDuration,
+  valueType: isValueType,
+};
 
-type Items = AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>;
+type Item = ImportedItem<Bytes>;
+
+/** An asynchronous source may yield arrays of items, which saves an `await` for each. */
+export type ImportSource = AsyncIterable<Item | readonly Item[]> | Iterable<Item>;
 
 type Part = mokv.v1.IImportedItem[];
 
@@ -41,7 +51,7 @@ type Part = mokv.v1.IImportedItem[];
  */
 export async function importItems(
   calls: RoutedCalls,
-  items: Items,
+  items: ImportSource,
   {
     ifAbsent = false,
     dryRun = false,
@@ -60,10 +70,14 @@ export async function importItems(
   const kind = dryRun ? callKinds.leaderQuery : callKinds.import;
   const result = { written: 0, skipped: 0, revision: 0 };
   const finished = new AbortController();
-  const parts = splitIntoParts(
-    dryRun && ifAbsent ? withoutRepeatedKeys(items, result) : items,
-    finished.signal,
-  );
+  // A dry run writes nothing, so the server cannot tell that a key was in an earlier part.
+  const seen = dryRun && ifAbsent ? new Set<string>() : undefined;
+  const isRepeated = (key: string): boolean => {
+    if (seen === undefined || seen.size < seen.add(key).size) return false;
+    result.skipped += 1;
+    return true;
+  };
+  const parts = splitIntoParts(items, isRepeated, finished.signal);
   const fields = { ifAbsent, dryRun, note: note ?? null, changeset: changeset ?? null };
   /**
    * Sends one batch of items. If the server loses leadership partway through, it reports how many items it processed,
@@ -145,46 +159,36 @@ function suppressUnhandled<Result>(promise: Promise<Result>): Promise<Result> {
 
 /** Groups items into parts. The last part, which may be empty, is returned instead of yielded. */
 async function* splitIntoParts(
-  items: Items,
+  source: ImportSource,
+  isRepeated: (key: string) => boolean,
   finished: AbortSignal,
 ): AsyncGenerator<Part, Part, void> {
-  let part: Part = [];
+  const part: Part = [];
   let bytes = 0;
-  for await (const item of items) {
-    if (finished.aborted) break;
-    const { key } = item;
-    const options = knownFields('an item', item, optionalFields);
-    checkKey(key);
-    const value = toValueBytes(item.value);
-    const size = Buffer.byteLength(key) + value.byteLength;
-    // A part with a large item in it could exceed a proxy's limit, although the item alone does not.
-    if (part.length > 0 && size > limits.partBytesMax / 2) {
-      yield part;
-      [part, bytes] = [[], 0];
+  const takePart = (): Part => {
+    bytes = 0;
+    return part.splice(0);
+  };
+  function* fill(items: Iterable<Item>): Generator<Part, void, void> {
+    for (const item of items) {
+      const options = knownFields('an item', item, itemFields);
+      const { key } = item;
+      checkKey(key);
+      const value = toValueBytes(item.value);
+      if (isRepeated(key)) continue;
+      const size = Buffer.byteLength(key) + value.byteLength;
+      // A part with a large item in it could exceed a proxy's limit, although the item alone does not.
+      if (part.length > 0 && size > limits.partBytesMax / 2) yield takePart();
+      part.push(setRequest(key, value, options));
+      bytes += size;
+      if (part.length >= limits.partItemsMax || bytes >= limits.partBytesMax) yield takePart();
     }
-    part.push(setRequest(key, value, options));
-    bytes += size;
-    if (part.length < limits.partItemsMax && bytes < limits.partBytesMax) continue;
-    yield part;
-    [part, bytes] = [[], 0];
+  }
+  for await (const some of Symbol.asyncIterator in Object(source) ? source : [source]) {
+    if (finished.aborted) break;
+    yield* fill((isIterable(some) ? some : [some]) as Iterable<Item>);
   }
   return part;
-}
-
-/**
- * Filters out duplicate keys for a dry run. A dry run writes nothing, so the server cannot detect that a key already
- * appeared in an earlier batch.
- */
-async function* withoutRepeatedKeys(
-  items: Items,
-  counts: { skipped: number },
-): AsyncIterable<ImportedItem<Bytes>> {
-  const seen = new Set<string>();
-  for await (const item of items) {
-    if (seen.has(item.key)) counts.skipped += 1;
-    else yield item;
-    seen.add(item.key);
-  }
 }
 
 function isIterable(items: object): boolean {

@@ -22,7 +22,6 @@ import type {
   DeleteOptions,
   DeleteRangeResult,
   DeleteResult,
-  ImportedItem,
   ImportOptions,
   ImportResult,
   IncrementResult,
@@ -46,7 +45,7 @@ import type {
 import { callKinds, readKind } from '../routing/call-kinds.ts';
 import { withNote } from '../scheduler/operation.ts';
 import type { ScheduledCalls } from '../scheduler/scheduled-calls.ts';
-import { importItems } from './import-items.ts';
+import { type ImportSource, importItems } from './import-items.ts';
 import {
   consistencyFields,
   deleteRequest,
@@ -239,10 +238,7 @@ export class KeyClient {
    * Bulk-loads keys from an iterable, with a default timeout of 30 s. Not atomic: if the import fails, keys already
    * written remain.
    */
-  import(
-    items: AsyncIterable<ImportedItem<Bytes>> | Iterable<ImportedItem<Bytes>>,
-    options: ImportOptions & CallOptions = {},
-  ): Promise<ImportResult> {
+  import(items: ImportSource, options: ImportOptions & CallOptions = {}): Promise<ImportResult> {
     return clientCall({ method: 'import' }, options, (call) =>
       importItems(this.#calls, items, call),
     );

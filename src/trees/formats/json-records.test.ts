@@ -29,8 +29,8 @@ it('reads a line beyond the usual length limit and counts it as one line', async
     bytes.subarray(at * size, (at + 1) * size),
   );
   const found: [number, boolean][] = [];
-  for await (const { number, text } of readJsonRecords({ name: 'stdin', chunks }))
-    found.push([number, text === record]);
+  for await (const records of readJsonRecords({ name: 'stdin', chunks }))
+    for (const { number, text } of records) found.push([number, text === record]);
   expect(found).toEqual([...Array(33).fill([1, true]), [2, false]]);
 });
 

@@ -19,16 +19,18 @@ export interface JsonRecord extends InputLine {
   readonly isInArray: boolean;
 }
 
+/** Records come in batches, because an `await` for each would cost more than parsing it. */
+export type RecordBatches = AsyncIterable<Iterable<JsonRecord>>;
+
 /**
  * Streams the objects in a JSON file with their starting line numbers. Objects may be one per line, pretty-printed, or
  * in an array. Only one object is buffered at a time, so the file size is unlimited. Any other text is yielded
- * unchanged for the parser to reject.
+ * unchanged for the parser to reject. Each batch is split as it is read, so that errors come in the order of the file.
  */
-export async function* readJsonRecords(input: Input): AsyncGenerator<JsonRecord, void, void> {
+export async function* readJsonRecords(input: Input): RecordBatches {
   const splitter = new RecordSplitter();
-  for await (const pieces of readLineBatches(input, { isInPieces: true })) {
-    for (const piece of pieces) for (const record of splitter.push(piece)) yield record;
-  }
+  for await (const pieces of readLineBatches(input, { isInPieces: true }))
+    yield pieces.values().flatMap((piece) => splitter.push(piece));
   splitter.finish();
 }
 

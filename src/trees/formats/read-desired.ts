@@ -20,7 +20,12 @@ import {
   type FileFormat,
   type FileOptions,
 } from './file-format.ts';
-import { type JsonRecord, readJsonRecords, splitJsonRecords } from './json-records.ts';
+import {
+  type JsonRecord,
+  type RecordBatches,
+  readJsonRecords,
+  splitJsonRecords,
+} from './json-records.ts';
 import { compareReadings, readNamedOrYaml } from './other-readings.ts';
 
 /** Reads keys and values from a directory, a file or a stream. `onSkipped` reports each special file in a directory. */
@@ -78,7 +83,7 @@ async function parseText(
     ? [options.format]
     : detectFormats(fileName, text);
   checkOptions(format, options);
-  if (isExport(format)) return readExport(splitJsonRecords(text), options, content);
+  if (isExport(format)) return readExport([splitJsonRecords(text)], options, content);
   const read =
     format === 'env' || format === 'compose' ? readEnv : (await import('./read-yaml.ts')).readYaml;
   for (const name of parseEmptyKeys(text))
@@ -124,17 +129,18 @@ async function isDirectory(path: string): Promise<boolean> {
 }
 
 async function readExport(
-  records: AsyncIterable<JsonRecord> | Iterable<JsonRecord>,
+  records: RecordBatches | readonly Iterable<JsonRecord>[],
   { format, ttl = true }: FileOptions,
   content: FileContent,
 ): Promise<void> {
   const { ExportReader } = await import('./read-export.ts');
   const reader = new ExportReader(exportFormats.find((one) => one === format));
-  const items = reader.items(records, (risk) => void content.risks.push(risk));
-  for await (const { key, value, valueType, ttlMs } of items) {
-    content.set(key, value);
-    content.setType(key, valueType);
-    content.expiries.set(content.prefix + key, ttl && ttlMs ? steadyTimeMs() + ttlMs : undefined);
+  for await (const items of reader.items(records, (risk) => void content.risks.push(risk))) {
+    for (const { key, value, valueType, ttlMs } of items) {
+      content.set(key, value);
+      content.setType(key, valueType);
+      content.expiries.set(content.prefix + key, ttl && ttlMs ? steadyTimeMs() + ttlMs : undefined);
+    }
   }
   reader.rejectBinaryKeys();
   content.notes.push(...reader.notes());

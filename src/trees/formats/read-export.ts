@@ -10,7 +10,7 @@ import { type ValueType, valueTypes } from '../../shared/keys/value-type.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { ExportFormat } from './file-format.ts';
-import { type JsonRecord, rejectFailedExport } from './json-records.ts';
+import { type JsonRecord, type RecordBatches, rejectFailedExport } from './json-records.ts';
 
 const limits = {
   /** Sample size, in keys or characters, for detecting whether a Consul or etcd export is still Base64-encoded. */
@@ -36,6 +36,8 @@ export class ExportReader {
   readonly #unknownFields = new Set<string>();
   /** True if etcd truncated the export because of a limit. */
   isPartial = false;
+  /** True once a key has been read, which shows that the input is an export. */
+  hasKeys = false;
   /** The export's source ("Consul" or "etcd"). Set once any of its records has been Base64-decoded. */
   #decoded: string | undefined;
   /** Keys whose value looks like Base64 but was not decoded, because the record may not be from a Consul export. */
@@ -50,29 +52,36 @@ export class ExportReader {
   }
 
   /**
-   * Throws USAGE with the line number if a record is invalid. Calls `onRisk` at most once, before it yields the first
-   * key whose value may have been meant differently.
+   * Yields the keys in batches. Throws USAGE with the line number if a record is invalid. Calls `onRisk` at most once,
+   * before it yields the first key whose value may have been meant differently.
    */
   async *items(
-    records: AsyncIterable<JsonRecord> | Iterable<JsonRecord>,
+    batches: RecordBatches | readonly Iterable<JsonRecord>[],
     onRisk: (risk: Risk) => Promise<void> | void,
-  ): AsyncGenerator<ImportedItem, void, void> {
+  ): AsyncGenerator<ImportedItem[], void, void> {
     const sample = new Sample();
+    const items: ImportedItem[] = [];
     let isReported = this.#format !== undefined;
-    const decodeItems = async (entries: readonly Entry[]): Promise<ImportedItem[]> => {
-      const items = entries.map((entry) => atLine(entry, () => this.#decodeItem(entry, sample)));
+    const add = (entry: Entry): void => {
+      const item = atLine(entry, () => this.#decodeItem(entry, sample));
+      if (item !== undefined) items.push(item);
+    };
+    const takeItems = async (): Promise<ImportedItem[]> => {
       const risk = isReported ? undefined : this.#findRisk();
       isReported ||= risk !== undefined;
       if (risk) await onRisk(risk);
-      return items.filter((item) => item !== undefined);
+      return items.splice(0);
     };
-    for await (const record of records) {
-      rejectFailedExport(record);
-      const entry = atLine(record, () => this.#parseEntry(record));
-      if (entry === undefined) continue;
-      for (const item of await decodeItems(sample.add(entry, record.text.length))) yield item;
+    for await (const records of batches) {
+      for (const record of records) {
+        rejectFailedExport(record);
+        const entry = atLine(record, () => this.#parseEntry(record));
+        if (entry !== undefined) sample.add(entry, record.text.length).forEach(add);
+      }
+      yield await takeItems();
     }
-    yield* await decodeItems(sample.end());
+    sample.end().forEach(add);
+    yield await takeItems();
   }
 
   #findRisk(): Risk | undefined {
@@ -164,6 +173,7 @@ export class ExportReader {
       this.#undecoded.add(key);
     if (store && isWord(text) && !looksEncoded(text)) this.#words.add(key);
     checkValueSize(key, value.length);
+    this.hasKeys = true;
     return { key, value, valueType: entry.valueType, ttlMs: entry.ttlMs ?? undefined };
   }
 }
