@@ -70,7 +70,7 @@ interface SessionProfile {
   readonly watchers: number;
   /** Clients that write thousands of keys. */
   readonly bulk: number;
-  /** Clients that fill watch queues and compact the history. */
+  /** Clients that fill watch queues and compact the history. As many others write chains. */
   readonly history: number;
   /** Clients that write to guarded keys, while another one changes the guards. */
   readonly guarded: number;

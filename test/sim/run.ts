@@ -7,6 +7,7 @@ import { findBetterLeader, findWrongMember } from './checkers/membership.ts';
 import { checkHistory } from './checkers/replayed-history.ts';
 import { Violation } from './checkers/violation.ts';
 import { BulkClient } from './clients/bulk-client.ts';
+import { ChainClient } from './clients/chain-client.ts';
 import { ChangeWatcher } from './clients/change-watcher.ts';
 import { Client, type ClientOptions } from './clients/client.ts';
 import { GuardedClient } from './clients/guarded-client.ts';
@@ -187,6 +188,7 @@ class Simulation {
       ...this.#clientsOf('stale reader', staleReaders).map((options) => new StaleReader(options)),
       ...this.#clientsOf('bulk client', bulk).map((options) => new BulkClient(options)),
       ...this.#clientsOf('history client', history).map((options) => new HistoryClient(options)),
+      ...this.#clientsOf('chain client', history).map((options) => new ChainClient(options)),
       ...this.#clientsOf('guarded client', guarded).map((options) => new GuardedClient(options)),
     ];
     for (const options of this.#clientsOf('watcher', watchers)) new ChangeWatcher(options).start();

@@ -10,6 +10,7 @@ import {
 import { MokvError } from '../../shared/errors.ts';
 import { invariant } from '../../shared/invariant.ts';
 import { sum } from '../../shared/sum.ts';
+import { Chain } from '../kv/chain.ts';
 import type { Command, CommandOutcome, TransactionOperation } from '../kv/commands/command.ts';
 import { type CommandFormat, fitsSingle } from '../kv/commands/command-codec.ts';
 import {
@@ -120,7 +121,8 @@ export class Proposals {
     return this.#waiting;
   }
 
-  add(command: Command, done: Done<CommandOutcome>, sequence?: object): void {
+  add(command: Command, given: Done<CommandOutcome>, sequence?: object): void {
+    const done = sequence instanceof Chain ? sequence.link(given) : given;
     const bytes =
       commandBytes(command) + (command.note?.length ?? 0) + (command.changeset?.length ?? 0);
     // Lease renewals count as zero bytes, so they are admitted even when queued values have reached the byte limit.
@@ -191,8 +193,9 @@ export class Proposals {
     let bytes = 0;
     const taken = mustWait ? this.#takeReady(allowance, mustWait) : this.#takeWrite(allowance);
     for (const queued of taken) {
-      if (format === 'single' && !fitsSingle(queued.command)) {
-        queued.done(mixedClusterError(), undefined);
+      const obstacle = findObstacle(queued, format);
+      if (obstacle !== undefined) {
+        queued.done(obstacle, undefined);
         continue;
       }
       const waiting = check ? check.admit(queued) : queued;
@@ -374,6 +377,14 @@ export function toRejectionError(refusal: RaftRejection): MokvError {
 
 export function nodeStoppingError(): MokvError {
   return new MokvError('UNAVAILABLE', 'the node is stopping');
+}
+
+function findObstacle(
+  { command, sequence }: QueuedProposal,
+  format: CommandFormat,
+): Error | undefined {
+  if (format === 'single' && !fitsSingle(command)) return mixedClusterError();
+  return sequence instanceof Chain ? sequence.failure : undefined;
 }
 
 function settleAll(waiting: readonly QueuedProposal[], outcomes: readonly CommandOutcome[]): void {

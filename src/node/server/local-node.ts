@@ -58,6 +58,7 @@ export interface LocalNode extends StoreClock {
    * the command may still commit, and UNIMPLEMENTED if a non-mokv member would not understand it.
    *
    * Commands submitted with the same `sequence` object are applied in submission order. Others may be reordered.
+   * A `Chain` also stops at its first failure.
    */
   submit(
     actor: Actor,

@@ -8,6 +8,9 @@ export const guardMutants: readonly Mutant[] = [
   one('guards: a new leader checks writes immediately', batcher, {
     '!replica.isCaughtUpLeader || proposals.isChangingGuards': 'proposals.isChangingGuards',
   }),
+  one('a chain continues after a failure', 'src/node/kv/chain.ts', {
+    'this.failure ??= error;': '',
+  }),
   one('guards: writes do not wait for a change of guards', batcher, {
     '|| proposals.isChangingGuards': '',
   }),

@@ -51,6 +51,15 @@ it('restores a snapshot when leadership moves in the middle', async () => {
   expect(await client.find('later')).toBeUndefined();
 });
 
+it('stops an import at the first key that a guard refuses', async () => {
+  await client.guards.set('guarded/', { schema: { type: 'string', pattern: '^v' } });
+  const items = keys.map((key) => ({ key: `guarded/${key}`, value: key === '0300' ? 'x' : value }));
+  await expect(client.import(items)).rejects.toMatchObject({
+    metadata: { reason: 'schema', written: '300' },
+  });
+  expect(await itemsOf('guarded/')).toHaveLength(300);
+});
+
 it('imports, lists and saves through leader transfers and a rolling restart', async () => {
   await duringMaintenance(
     async (round) => {

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { until } from '../../../../../test/support/poll.ts';
 import { isLongRun } from '../../../../../test/support/run-length.ts';
@@ -52,30 +53,36 @@ describe('Import', () => {
   });
 
   it.each([
-    { size: 512, pendingWrites: 255 },
-    { size: 256, pendingWrites: 256 },
-  ])('writes $size keys at a time beside $pendingWrites other writes', async (beside) => {
-    const others = vi.spyOn(StoreService.prototype, 'pendingWrites', 'get');
-    others.mockReturnValue(beside.pendingWrites);
-    onTestFinished(() => others.mockRestore());
-    // Advance the clock so that the pacer no longer counts calls from other tests.
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 60_000);
-    onTestFinished(() => clock.mockRestore());
-    let inFlight = 0;
-    let most = 0;
-    server.node.proposal = async (command) => {
+    { size: 1024, others: 0 },
+    { size: 256, others: 768 },
+  ])('keeps $size keys in flight beside $others other writes', async ({ size, others }) => {
+    const { node } = server;
+    const pending = vi.spyOn(StoreService.prototype, 'pendingWrites', 'get');
+    onTestFinished(() => pending.mockRestore());
+    let [inFlight, most] = [0, 0];
+    const isFull = Promise.withResolvers<void>();
+    pending.mockImplementation(() => {
+      if (inFlight + others >= 1024) isFull.resolve();
+      return inFlight + others;
+    });
+    node.proposal = async (command) => {
       inFlight += 1;
       most = Math.max(most, inFlight);
-      await new Promise(setImmediate);
+      await isFull.promise;
       inFlight -= 1;
-      return server.node.apply(command);
+      return node.apply(command);
     };
-    const requests = Array.from({ length: 5 }, (_, part) => ({
-      items: Array.from({ length: 700 }, (_, at) => item(`app/${part * 700 + at}`)),
-    }));
-    const { response } = await importAll(requests);
-    expect(response).toMatchObject({ written: 3500 });
-    expect(most).toBe(beside.size);
+    const items = Array.from({ length: 3500 }, (_, at) => item(`app/${at}`));
+    expect((await importAll([{ items }])).response).toMatchObject({ written: 3500 });
+    expect(most).toBe(size);
+  });
+
+  it('waits for the batches in flight before it reports a forbidden key', async () => {
+    const { node } = server;
+    node.proposal = (command) => delay(1).then(() => node.apply(command));
+    const items = [...Array.from({ length: 600 }, (_, at) => item(`app/${at}`)), item('b')];
+    expect(await importAll([{ items }], 'writer')).toMatchObject({ code: 'PERMISSION_DENIED' });
+    expect(node.summary.keys).toBe(512);
   });
 
   it('waits for its turn if concurrent imports reach writes-per-user-max', async () => {

@@ -8,6 +8,7 @@ import {
 } from '../../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../../shared/errors.ts';
 import { textOf } from '../../../../shared/keys/byte-string.ts';
+import { Chain } from '../../../kv/chain.ts';
 import type { CommandOutcome, SetDraft, SetWrite } from '../../../kv/commands/command.ts';
 import { rangeOfKey } from '../../../kv/key-range.ts';
 import type { Failure } from '../../../observability/operation-outcome.ts';
@@ -26,10 +27,10 @@ import { type BatchContext, executeAll } from './operation-executor.ts';
 
 const limits = {
   /**
-   * Batch size while few other writes are in flight. Doubling it would save only 5% of an import's CPU time, and raise
-   * the p99 latency of other requests by half.
+   * An import submits further batches while the node has fewer writes in flight than this, so that the leader need not
+   * wait for the disks and the followers. Other clients' writes queue behind them.
    */
-  aloneKeysMax: 512,
+  pendingWritesMax: 1024,
   /** Memory limit for the new keys tracked by a dry run. */
   newKeysBytesMax: 64 * 1024 * 1024,
 } as const;
@@ -40,11 +41,18 @@ const overheadBytes = 60;
 /** One entry per write in a batch: its error, or undefined if it was applied or skipped. */
 type Failures = readonly unknown[];
 
-type WriteResult = CommandOutcome | { readonly type: 'failed'; readonly error: unknown };
+type FailedWrite = { readonly type: 'failed'; readonly error: unknown };
+
+type WriteResult = CommandOutcome | FailedWrite;
+
+interface SubmittedBatch {
+  readonly writes: readonly SetWrite[];
+  readonly failures: Promise<Failures>;
+}
 
 /**
  * Writes keys in stream order. If the leader changes partway, a resumable import returns its counts so far, and any
- * other import forwards the remainder. Keys already written are not rolled back on failure.
+ * other import forwards the remainder. A failed import has written a prefix of its keys, and is not rolled back.
  *
  * Keys have no request IDs, which would enlarge every entry and cache a response per key. During a leadership transfer,
  * a prefix of the writes is applied, so the counts identify where to resume. After a crash that prefix is unknown and
@@ -63,14 +71,20 @@ export async function importKeys(
       // A dry run writes nothing but reads as much as a list, so it counts toward the user's limit on concurrent lists.
       if (keys === undefined && request.dryRun) slot = context.store.lists.take(call.caller.user);
       keys ??= new KeyImport(context, call, request);
-      for (const item of request.items ?? []) {
-        if (!keys.add(item)) continue;
-        await keys.finishBatch();
-        await slices.next();
+      try {
+        for (const item of request.items ?? []) {
+          if (!keys.add(item)) continue;
+          await keys.submitBatch();
+          await slices.next();
+        }
+      } finally {
+        // The next message may be far off, and an error needs the count of keys written.
+        await keys.settle();
       }
       keys.detachBatch();
     });
-    await keys?.finishBatch();
+    await keys?.submitBatch();
+    await keys?.settle();
     return keys?.response() ?? {};
   } catch (error) {
     if (keys?.isSuspended) return keys.response();
@@ -102,6 +116,10 @@ class KeyImport {
   isSuspended = false;
   /** Set if the keys are forwarded to the leader. */
   #leaderCalls: LeaderCalls | undefined;
+  #chain = new Chain();
+  /** Set as soon as a write in flight is known to have failed. The later ones then fail too. */
+  #failed: FailedWrite | undefined;
+  readonly #inFlight: SubmittedBatch[] = [];
   #batch: SetWrite[] = [];
   #batchBytes = 0;
   #written = 0;
@@ -132,14 +150,7 @@ class KeyImport {
     if (this.#ifAbsent) write.condition = { absent: true };
     this.#batch.push(write);
     this.#batchBytes += write.key.length + write.value.length;
-    return this.#batch.length >= this.#keysMax || this.#batchBytes >= pacing.bulkBytesMax;
-  }
-
-  /** Concurrent imports already share log entries, and larger batches would only use up `writes-per-user-max`. */
-  get #keysMax(): number {
-    const isAlone =
-      this.#leaderCalls === undefined && this.#context.store.pendingWrites < pacing.bulkKeysMax;
-    return isAlone ? limits.aloneKeysMax : pacing.bulkKeysMax;
+    return this.#batch.length >= pacing.bulkKeysMax || this.#batchBytes >= pacing.bulkBytesMax;
   }
 
   /** Copies pending values out of a large request message, so that they do not keep it in memory. */
@@ -151,31 +162,48 @@ class KeyImport {
     );
   }
 
-  async finishBatch(): Promise<void> {
-    const batch = this.#batch;
+  /** Starts to write the batch, and returns when there is room for the next. */
+  async submitBatch(): Promise<void> {
+    const writes = this.#batch;
     this.#batch = [];
     this.#batchBytes = 0;
-    if (this.#dryRun) await this.#simulate(batch);
-    else if (batch.length > 0) await this.#write(batch);
+    if (this.#dryRun) return this.#simulate(writes);
+    if (writes.length === 0) return;
+    this.#inFlight.push({ writes, failures: this.#write(writes) });
+    const { store } = this.#context;
+    await this.settle(
+      () => !this.#failed && !this.#leaderCalls && store.pendingWrites < limits.pendingWritesMax,
+    );
+  }
+
+  /** Waits for the batches in flight, oldest first, until `hasRoom`. */
+  async settle(hasRoom = (): boolean => false): Promise<void> {
+    const writes: SetWrite[] = [];
+    const failures: unknown[] = [];
+    while (this.#inFlight.length > 0 && !hasRoom()) {
+      const batch = this.#inFlight.shift() as SubmittedBatch;
+      writes.push(...batch.writes);
+      failures.push(...(await batch.failures));
+    }
+    await this.#retry(writes, failures);
   }
 
   response(): mokv.v1.IImportResponse {
     return { written: this.#written, skipped: this.#skipped, revision: this.#revision };
   }
 
-  /**
-   * Writes a batch. Only a trailing run of rejected writes is retried, so no write is applied twice or out of order.
-   */
-  async #write(batch: readonly SetWrite[]): Promise<void> {
+  #write(writes: readonly SetWrite[]): Promise<Failures> {
+    return this.#leaderCalls ? this.#writeAtLeader(writes) : this.#writeHere(writes);
+  }
+
+  /** Only a trailing run of rejected writes is retried, so no write is applied twice or out of order. */
+  async #retry(writes: readonly SetWrite[], firstFailures: Failures): Promise<void> {
     const call = this.#call;
     const deadlineMs = Math.min(
       call.deadline - leaderWait.responseMarginMs,
       performance.now() + waitMs,
     );
-    for (let rest = batch; ; await delay(leaderWait.pauseMs)) {
-      const failures = await (this.#leaderCalls
-        ? this.#writeAtLeader(rest)
-        : this.#writeHere(rest));
+    for (let [rest, failures] = [writes, firstFailures]; ; failures = await this.#write(rest)) {
       const first = failures.findIndex((failure) => failure !== undefined);
       if (first < 0) return;
       const isInTime = !call.cancelled && performance.now() < deadlineMs;
@@ -183,6 +211,8 @@ class KeyImport {
       const mayRetry = failed.every(isWriteLimitError) || this.#forwardsAfter(failed);
       if (!mayRetry || !isInTime) throw failures[first];
       rest = rest.slice(first);
+      await delay(leaderWait.pauseMs);
+      [this.#chain, this.#failed] = [new Chain(), undefined];
     }
   }
 
@@ -238,8 +268,12 @@ class KeyImport {
           pending -= 1;
           if (pending === 0) resolve(results);
         };
-        const failed = (error: unknown): void => settle({ type: 'failed', error });
-        this.#context.store.begin(this.#call, write, { applied: settle, failed }, this);
+        const failed = (error: unknown): void => {
+          this.#failed ??= { type: 'failed', error };
+          settle({ type: 'failed', error });
+        };
+        if (this.#failed) settle(this.#failed);
+        else this.#context.store.begin(this.#call, write, { applied: settle, failed }, this.#chain);
       });
     });
   }
@@ -265,7 +299,7 @@ class KeyImport {
   #count(outcome: CommandOutcome): void {
     const isSkipped = outcome.type === 'conditionFailed';
     const { revision } = isSkipped ? outcome : expectOutcome(outcome, 'set');
-    this.#revision = revision;
+    this.#revision = Math.max(this.#revision, revision);
     if (isSkipped) this.#skipped += 1;
     else this.#written += 1;
   }
