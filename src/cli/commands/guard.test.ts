@@ -88,3 +88,11 @@ it('resolves names in a folder of the REPL, and points to the root for a built-i
   expect(await listed('pay/*.dsn')).toMatchObject({ secret: true });
   expect(await listed('*token*')).toBeUndefined();
 });
+
+it('prints each schema failure once, in set and in apply', async () => {
+  for (const key of ['a/1', 'a/2']) await node.kv.set(key, 'banana');
+  const set = await node.run('guard set a/ --schema -', { stdin });
+  await node.run('guard set a/ --schema - --force', { stdin });
+  const apply = await node.run('apply -', { stdin: 'a: {1: x, 2: y}' });
+  for (const { stderr } of [set, apply]) expect(stderr.match(/"type"/g)).toHaveLength(2);
+});

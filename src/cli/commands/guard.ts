@@ -7,7 +7,7 @@ import {
 import { singleKeyRange } from '../../client/keys/key-range.ts';
 import { hasKey } from '../../client/keys/read-keys.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { orFailure } from '../../shared/failures.ts';
+import { orFailure, wrapError } from '../../shared/failures.ts';
 import {
   checkGuardName,
   hasRules,
@@ -171,9 +171,13 @@ async function set(run: Run<typeof setFlags>, name: string): Promise<void> {
       ),
     );
   const result = await request({ dryRun }).catch(async (error: unknown) => {
-    if (error instanceof MokvError && error.metadata.reason === 'existing-keys' && file)
-      await printFailures(run, await request({ dryRun: true }));
-    throw error;
+    if (!(error instanceof MokvError && error.metadata.reason === 'existing-keys' && file))
+      throw error;
+    const found = await request({ dryRun: true });
+    await printFailures(run, found);
+    // The node's message repeats the first failure.
+    const message = `the schema rejects ${count(found.invalidKeys, 'existing key')}`;
+    throw found.invalidKeys > 0 && !run.options.quiet ? wrapError(error, { message }) : error;
   });
   await printFailures(run, result);
   const { guard, invalidKeys, failures } = result;

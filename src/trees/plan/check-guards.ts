@@ -5,6 +5,7 @@ import { orFailure, wrapError } from '../../shared/failures.ts';
 import { quotaError } from '../../shared/guards/guard.ts';
 import { GuardIndex } from '../../shared/guards/guard-index.ts';
 import type { Validator } from '../../shared/guards/schema.ts';
+import { formatKeySamples } from '../../shared/keys/key-samples.ts';
 import { formatBytes } from '../../shared/text/quantity.ts';
 import type { TreeContext } from '../context.ts';
 
@@ -27,30 +28,32 @@ export async function findGuardError(
   if (writes.length === 0) return undefined;
   const guards = await orFailure(client.guards.list(call), ['UNIMPLEMENTED', 'PERMISSION_DENIED']);
   if (guards instanceof MokvError) return undefined;
-  const [first, ...others] = await findSchemaErrors(guards, writes);
+  const errors = await findSchemaErrors(guards, writes);
+  const [first, ...others] = errors.values();
   if (first === undefined || others.length === 0) return first ?? findQuotaError(guards, parts);
-  const listed = [first, ...others].slice(0, limits.failuresMax);
-  for (const { message } of listed) await reporter.note(message);
-  const message = `${others.length + 1} values do not match their schemas; ${first.message}`;
+  for (const { message } of errors.values().take(limits.failuresMax)) await reporter.note(message);
+  const message = `${errors.size} values do not match their schemas: ${formatKeySamples([...errors.keys()])}`;
   return wrapError(first, { message });
 }
 
 async function findSchemaErrors(
   guards: readonly ListedGuard[],
   writes: readonly Change[],
-): Promise<MokvError[]> {
+): Promise<Map<string, MokvError>> {
   const index = new GuardIndex(guards.filter(({ schema }) => schema !== ''));
   const guarded = writes.filter(({ key }) => index.find(key).length > 0);
-  if (guarded.length === 0) return [];
+  if (guarded.length === 0) return new Map();
   const { compileSchema, schemaError } = await import('../../shared/guards/schema.ts');
   const validators = new Map<ListedGuard, Validator>();
-  const errors: MokvError[] = [];
+  const errors = new Map<string, MokvError>();
+  let last: MokvError | undefined;
   for (const { key, after = new Uint8Array() } of guarded) {
     for (const guard of index.find(key)) {
       const problem = validators.getOrInsertComputed(guard, compileSchema)(after);
       if (problem === undefined) continue;
-      // Only the number of the later ones is used.
-      errors.push(errors[limits.failuresMax] ?? schemaError(guard.name, key, problem));
+      // Only the keys of the later ones are used.
+      if (!last || errors.size < limits.failuresMax) last = schemaError(guard.name, key, problem);
+      errors.set(key, last);
       break;
     }
   }
