@@ -9,6 +9,12 @@ const unused = [
   { import: 'long', by: /\/protobufjs\//, contents: 'module.exports = undefined;' },
   // grpc-js needs proto-loader only for the channelz and ORCA services.
   { import: '@grpc/proto-loader', by: /\/@grpc\/grpc-js\//, contents: 'module.exports = {};' },
+  // For each token, yaml checks a debugging variable, which is slow and would print the document.
+  {
+    import: 'process',
+    by: /\/yaml\/dist\/(parse|compose)\//,
+    contents: 'module.exports = { env: {} };',
+  },
 ] as const;
 
 const prefix = '\0unused:';
