@@ -36,7 +36,7 @@ export const layers: Readonly<Record<string, readonly string[]>> = {
   // The tree engine knows nothing of flags, terminals or exit codes.
   'trees/': [
     '{shared,api,client}/**',
-    'node:{buffer,fs,path,stream,zlib}',
+    'node:{buffer,fs,path,stream,timers,zlib}',
     'npm:{dot-properties,toml-eslint-parser,yaml,zod}',
   ],
   // The supervisor knows nothing of flags, terminal output or mokv's exit codes.

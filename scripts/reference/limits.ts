@@ -179,6 +179,11 @@ ${table(
     ['CRL, policy or contexts file', bytes(smallFiles.bytesMax)],
     ['`apply`, `diff` or `txn` document', characters(documentCharsMax)],
     ['Keys for `apply` or `diff`', number(sizes.fileKeysMax)],
+    [
+      'Each tree in `apply`, `diff`, `copy`, `rename` or `revert`',
+      `${number(sizes.treeKeysMax)} keys and ${bytes(sizes.treeBytesMax)}`,
+    ],
+    ['`export -o yaml`, `env` or `sh`', 'The same, and 512 MiB of output'],
     ['Line of an `import`, a `batch` or a script', characters(text.lineCharsMax)],
     ['`.properties`', characters(properties.charsMax)],
     ['TOML', characters(toml.charsMax)],

@@ -94,7 +94,9 @@ async function diff(
   const command = second === undefined ? 'apply' : run.options.recursive ? 'copy -r' : 'copy';
   const plan = await keepValueChanges(run, await buildDiffPlan(run, first, second), command);
   await printPlan(run, plan, true);
-  const record = { changes: plan.changes.map(toRecord), ...countChanges(plan) };
+  // Values become text one at a time, and only for JSON output.
+  const changes = plan.changes.map((change) => ({ toJSON: () => toRecord(change) }));
+  const record = { changes, ...countChanges(plan) };
   await printResult(run, { text: formatSummary(plan, 'planned'), record });
   const { risks = [] } = plan;
   if (isStrict(run.environment)) warnOrRefuse(run, ...risks);

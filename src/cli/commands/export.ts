@@ -13,6 +13,7 @@ import { formatYaml } from '../../trees/formats/format-yaml.ts';
 import { readKeyNames, readNamedKeys } from '../../trees/formats/read-go-keys.ts';
 import { withoutLeased, withRemainingTtl } from '../../trees/read-items.ts';
 import { endsMidSegment } from '../../trees/tree-prefix.ts';
+import { limitTree } from '../../trees/tree-size.ts';
 import { allowPartialFlag, reportPartialRead } from '../advice/restricted-reads.ts';
 import { asOfFlags } from '../framework/arguments/as-of-options.ts';
 import { withTransferClient } from '../framework/arguments/connection-options.ts';
@@ -31,7 +32,7 @@ import {
 import { readLines } from '../framework/arguments/read-input.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { type FolderContext, relativeKeyPath } from '../framework/output/key-to-paste.ts';
-import { printNote, printWarning } from '../framework/output/output.ts';
+import { formatWhole, printNote, printWarning } from '../framework/output/output.ts';
 import { createProgress } from '../framework/output/progress.ts';
 import type { SchemaParts } from '../framework/output/schema-parts.ts';
 import { renderValue } from '../framework/output/value-output.ts';
@@ -89,6 +90,8 @@ Leased keys (locks, elections) are exported with their lease_id and skipped by i
   action: exportKeys,
 });
 
+const streamHint = 'select a narrower prefix, or omit -o to stream the keys as JSON';
+
 /** `isPartial` says that selected keys are missing, so that `apply --prune` must not use the export. */
 type Print = (item: Item, isPartial: boolean) => Promise<unknown> | undefined;
 
@@ -100,7 +103,8 @@ async function exportKeys(run: Run<typeof flags>, argument: string | undefined):
       if (literalPrefix === undefined && endsMidSegment(prefix))
         throw missingSlashError(run, prefix);
       const items: Item[] = [];
-      await readSelected(run, argument, (item) => void items.push(item));
+      const hold = limitTree('the export', streamHint);
+      await readSelected(run, argument, (item) => void items.push(hold(item)));
       return formatTreeDocument(run, items, prefix);
     });
   }
@@ -225,10 +229,10 @@ async function formatTreeDocument(
   const { output } = run.options;
   const format = output === 'yaml' ? formatYaml : output === 'sh' ? formatShell : formatEnv;
   const onNote = (note: string, hint: string): void => void printNote(run, note, hint);
-  const text = format(items, prefix, { ...run.options, onNote });
+  const text = formatWhole(() => format(items, prefix, { ...run.options, onNote }), streamHint);
   const expiring = items.filter(({ expiresAtMs }) => expiresAtMs);
   await noteKeys(reporter, expiring, 'exported without TTL');
-  return renderValue(Buffer.from(text), run.options, run.stdout);
+  return formatWhole(() => renderValue(Buffer.from(text), run.options, run.stdout), streamHint);
 }
 
 export function exportSchema({ z, exportedKeySchema }: SchemaParts) {

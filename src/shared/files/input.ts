@@ -11,6 +11,8 @@ export interface Input {
   readonly name: string;
   /** Undefined for a stream. */
   readonly path?: string | undefined;
+  /** What to do if it is too long. */
+  readonly sizeHint?: string;
   readonly chunks: AsyncIterable<string | Uint8Array> | Iterable<string | Uint8Array>;
 }
 
@@ -40,7 +42,7 @@ export async function readText(
 
 /** Reads the whole input without splitting it into lines, so that input beyond `charsMax` fails quickly. */
 export async function readChunks(input: Input, charsMax: number): Promise<Uint8Array[]> {
-  const { name } = input;
+  const { name, sizeHint: hint } = input;
   const chunks: Uint8Array[] = [];
   let decoder: TextDecoder | undefined;
   let chars = 0;
@@ -50,7 +52,7 @@ export async function readChunks(input: Input, charsMax: number): Promise<Uint8A
     decoder ??= new TextDecoder(encodingOf(bytes));
     chars += decoder.decode(bytes, { stream: true }).length;
     if (chars > charsMax)
-      throw new MokvError('USAGE', `${name} is longer than ${charsMax} characters`);
+      throw new MokvError('USAGE', `${name} is longer than ${charsMax} characters`, { hint });
     chunks.push(bytes);
   }
   return chunks;

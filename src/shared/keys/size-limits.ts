@@ -13,6 +13,9 @@ export const limits = {
   txnBytesMax: 2 * 1024 * 1024,
   /** Maximum number of keys in the input of `mokv apply` or `mokv diff`, which is held in memory. */
   fileKeysMax: 100_000,
+  /** Maximum size of a tree that a command holds in memory. A plan for two such trees fits in Node's default heap. */
+  treeKeysMax: 1_000_000,
+  treeBytesMax: 1024 * 1024 * 1024,
   /**
    * Maximum number of lines, words or JSON tokens in one command or record. Once parsed, each takes far more memory
    * than its source text.

@@ -16,7 +16,10 @@ export function isFolderKey(item: Leaf, prefix: string): boolean {
 
 /** Returns `a/` and `a/b/` for `a/b/c`. */
 export function foldersOf(key: string): string[] {
-  return Array.from(key.matchAll(/\//g), ({ index }) => key.slice(0, index + 1));
+  const folders: string[] = [];
+  for (let at = 0; at < key.length; at += 1)
+    if (key[at] === '/') folders.push(key.slice(0, at + 1));
+  return folders;
 }
 
 export function emptyKeyComments(items: readonly Leaf[], prefix: string): string {

@@ -7,6 +7,7 @@ import type { FolderType, ValueType } from '../../shared/keys/value-type.ts';
 import { scalarType, toYamlPath } from '../../shared/keys/yaml-mapping.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
 import { quoted } from '../../shared/text/quoted.ts';
+import { fileHint, limitTree } from '../tree-size.ts';
 
 /** The position of a value in a nested document. List indexes are numbers. */
 export type DocumentPath = readonly (string | number)[];
@@ -57,6 +58,7 @@ export class FileContent {
   readHidden?: (name: string) => Promise<Buffer | undefined>;
   readonly prefix: string;
   readonly #source: string;
+  readonly #hold: ReturnType<typeof limitTree>;
   readonly #tallies = new Map<string, KeyTally>();
   readonly #folders = new Map<string, Folder>();
   readonly #leaves = new Set<string>();
@@ -64,13 +66,15 @@ export class FileContent {
   constructor(prefix: string, source: string) {
     this.prefix = prefix;
     this.#source = source;
+    this.#hold = limitTree(source, fileHint);
   }
 
   set(name: string, value: string | Uint8Array): void {
     const key = checkKey(this.prefix + name);
     checkValueSize(key, Buffer.byteLength(value));
     if (this.values.has(key)) this.noteRepeated(name);
-    this.values.set(key, typeof value === 'string' ? Buffer.from(value) : value);
+    const bytes = typeof value === 'string' ? Buffer.from(value) : value;
+    this.values.set(key, this.#hold({ key, value: bytes }).value);
     this.blank.delete(key);
     this.checkCount(this.values.size);
   }
@@ -162,9 +166,8 @@ export class FileContent {
 
   checkCount(keys: number): void {
     if (keys <= limits.fileKeysMax) return;
-    throw new MokvError('USAGE', `more than ${limits.fileKeysMax} keys in ${this.#source}`, {
-      hint: "split the input, or use 'mokv import', which reads exports of any size",
-    });
+    const message = `more than ${limits.fileKeysMax} keys in ${this.#source}`;
+    throw new MokvError('USAGE', message, { hint: fileHint });
   }
 
   noteKey(name: string, note: string): void {

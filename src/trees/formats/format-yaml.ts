@@ -88,12 +88,12 @@ function insert(root: Folder, segments: string[], item: Scalar): void {
 }
 
 function formatMap(folder: Folder, indent: string): string {
-  const entries = [...folder].map(([segment, node]) => {
+  // Unlike `join`, concatenation fails at the longest string, before the rest fills the heap.
+  return folder.entries().reduce((text, [segment, node]) => {
     const name = formatString(segment);
     const head = name.length > limits.nameCharsMax ? `? ${name}\n${indent}` : name;
-    return `${indent}${head}:${formatNode(node, `${indent}  `)}`;
-  });
-  return entries.join('');
+    return `${text}${indent}${head}:${formatNode(node, `${indent}  `)}`;
+  }, '');
 }
 
 /** Formats the part of a map entry after the colon, or of a list item after the dash. */
@@ -103,10 +103,10 @@ function formatNode(node: Folder | Scalar | undefined, indent: string): string {
   if (node.size === 0) return node.type === 'list' ? ' []\n' : ' {}\n';
   const length = listLength([...node.keys()], node.type);
   if (length === undefined) return `\n${formatMap(node, indent)}`;
-  const items = Array.from({ length }, (_, index) =>
-    formatNode(node.get(`${index}`), `${indent}  `),
-  );
-  return `\n${items.map((item) => `${indent}-${item.replace(/^\n +/, ' ')}`).join('')}`;
+  let text = '\n';
+  for (let index = 0; index < length; index += 1)
+    text += `${indent}-${formatNode(node.get(`${index}`), `${indent}  `).replace(/^\n +/, ' ')}`;
+  return text;
 }
 
 function formatValue(scalar: Scalar, indent: string): string {

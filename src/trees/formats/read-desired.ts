@@ -1,14 +1,16 @@
-import type { Stats } from 'node:fs';
+import { type Stats, statSync } from 'node:fs';
 import { opendir, realpath, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure, wrapError } from '../../shared/failures.ts';
 import { rethrowFileError, toFileError } from '../../shared/files/file-error.ts';
 import { documentCharsMax, type Input, readChunks, readText } from '../../shared/files/input.ts';
-import { readSmallFile } from '../../shared/files/small-file.ts';
+import { readSmallFile, readSmallFileSync } from '../../shared/files/small-file.ts';
 import { checkText, checkValueSize } from '../../shared/keys/check-key.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { steadyTimeMs } from '../../shared/time/steady-time.ts';
+import { fileHint, limitTree } from '../tree-size.ts';
 import { parseEmptyKeys } from './empty-keys.ts';
 import { readEnv } from './env-file.ts';
 import { FileContent } from './file-content.ts';
@@ -30,10 +32,11 @@ import { compareReadings, readNamedOrYaml } from './other-readings.ts';
 
 /** Reads keys and values from a directory, a file or a stream. `onSkipped` reports each special file in a directory. */
 export async function readDesired(
-  input: Input,
+  source: Input,
   options: FileOptions,
   onSkipped?: (notice: string) => Promise<void>,
 ): Promise<FileContent> {
+  const input = { ...source, sizeHint: fileHint };
   const { name, path } = input;
   if (path !== undefined && (await isDirectory(path))) {
     checkOptions('directory', options);
@@ -157,17 +160,22 @@ async function readDirectory(
   try {
     const root = join(await realpath(directory), sep);
     const names: string[] = [];
+    const hold = limitTree(directory, fileHint);
     for await (const [name, kind] of walk(directory, '', [root])) {
       path = join(directory, name);
       if (kind !== 'hidden') checkText(`the name of ${quoted(path)}`, name);
-      if (kind === 'file') content.checkCount(names.push(name));
-      else content.skip(name);
-      if (kind === 'file') checkValueSize(name, (await stat(path)).size);
       if (kind === 'other')
         await onSkipped?.(`skipping ${path}: not a regular file inside ${directory}`);
+      if (kind === 'file') {
+        content.checkCount(names.push(name));
+        const value = { length: statSync(path).size };
+        checkValueSize(name, hold({ key: name, value }).value.length);
+      } else content.skip(name);
     }
     for (const name of names.sort()) {
-      const { bytes } = await readSmallFile(join(directory, name));
+      // The thread pool costs more than reading a small file. The pause lets signals through.
+      await setImmediate();
+      const { bytes } = readSmallFileSync(join(directory, name));
       if (bytes.length === 0) content.setBlank(name);
       else content.set(name, bytes);
     }

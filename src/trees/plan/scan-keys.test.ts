@@ -1,4 +1,4 @@
-import { beforeAll, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { nodeForFile } from '../../../test/support/cli/command-node.ts';
 import { KvClient } from '../../client/kv-client.ts';
 
@@ -63,4 +63,27 @@ it.each(['', ' --replace-lists'])('apply%s fails only on a partly readable list'
   const { exit, stderr } = await node.runReading(readable, line, { stdin });
   expect([exit, stderr.match(/under "[^"]*"/g)]).toEqual([5, ['under "zones/"']]);
   expect((await node.runReading(readable, `${line} --allow-partial`, { stdin })).exit).toBe(0);
+});
+
+describe('a file with many keys', () => {
+  const users = lines(3000, (at) => `user/${at + 1}: ${at === 0 ? 'y' : 'x'}`);
+
+  it('is compared with one range read if it has most of the keys in its range', async () => {
+    using gets = vi.spyOn(KvClient.prototype, 'find');
+    const { stdout } = await countScans(`${users}user/new: x\n`);
+    expect(stdout).toContain('1 to create, 1 to update, 0 to delete, 2999 unchanged');
+    expect(gets).not.toHaveBeenCalled();
+  });
+
+  it('skips the unrelated keys between them', async () => {
+    const { keys, stdout } = await countScans(lines(600, (at) => `${'az'[at % 2]}${at}: 1`));
+    expect([keys, stdout]).toEqual([0, expect.stringContaining('600 to create')]);
+  });
+
+  it('needs permission to read these keys, and no others', async () => {
+    const stdin = `${users}db/host: a\n`;
+    const { stdout } = await node.runReading(['db/', 'user/'], 'diff -', { stdin });
+    expect(stdout).toContain('0 to create, 1 to update, 0 to delete, 3000 unchanged');
+    expect((await node.runReading(['user/'], 'diff -', { stdin })).exit).toBe(5);
+  });
 });

@@ -5,6 +5,7 @@ import type { Risk } from '../../shared/safety-checks.ts';
 import type { TreeContext } from '../context.ts';
 import type { Plan } from '../plan/plan.ts';
 import { isPermanent, withRemainingTtl } from '../read-items.ts';
+import { limitTree } from '../tree-size.ts';
 import { isRestorable, type Reversal, type Scope, type Warning } from './reversal.ts';
 import { rawNameOf } from './revision-log.ts';
 import { compareWithPresent } from './rewind.ts';
@@ -26,6 +27,7 @@ export async function rewindToBackup(
   scope: Scope,
   { origin: { revision, timeMs }, clusterId, marksLeases, items }: Backup,
 ): Promise<Reversal> {
+  items.forEach(limitTree());
   const wanted = new Map(items.map((item) => [rawNameOf(item), withRemainingTtl(item)]));
   const steps = await compareWithPresent(context, scope, wanted, 'in the backup');
   return {

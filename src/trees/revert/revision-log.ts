@@ -11,6 +11,7 @@ import type {
 import { MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
 import type { TreeContext } from '../context.ts';
+import { limitTree } from '../tree-size.ts';
 
 /** The changes that one revision made within a range. */
 export interface Revision {
@@ -74,9 +75,9 @@ export async function readRangeItems(
   range: KeyRange,
   read: ReadOptions = call,
 ): Promise<Map<string, Item>> {
-  const items = new Map<string, Item>();
+  const [items, hold] = [new Map<string, Item>(), limitTree()];
   for await (const entry of client.rangeAll(range, read)) {
-    if (entry.type === 'item') items.set(rawNameOf(entry), entry);
+    if (entry.type === 'item') items.set(rawNameOf(entry), hold(entry));
   }
   return items;
 }

@@ -8,6 +8,7 @@ import { advice, sh } from '../../shared/text/hint.ts';
 import { count } from '../../shared/text/quantity.ts';
 import type { TreeContext } from '../context.ts';
 import { isPermanent, readItems } from '../read-items.ts';
+import { limitTree } from '../tree-size.ts';
 import {
   describeScope,
   haveSameState,
@@ -277,6 +278,7 @@ async function buildSteps(
   before: number,
 ): Promise<RevertStep[]> {
   const all = undone.flatMap(({ changes }) => changes);
+  all.flatMap(({ previous }) => previous ?? []).forEach(limitTree());
   // Group the changes by key, because one command may write a key more than once.
   const byKey = Map.groupBy(all, rawNameOf);
   const keys = new Set(all.map(({ key }) => key));

@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { MokvError } from '../../../shared/errors.ts';
 import type { Hint } from '../../../shared/text/hint.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 import { escapeBytes, escapeLine } from '../../../terminal/escape-control.ts';
@@ -71,7 +72,19 @@ export function printData(run: LocalRun, result: Result): Promise<void> {
 
 /** Prints each record as a line of JSON. */
 export function printJson({ stdout }: CommandContext, records: readonly object[]): Promise<void> {
-  return write(stdout, records.map((record) => `${jsonText(record)}\n`).join(''));
+  const format = (): string => records.map((record) => `${jsonText(record)}\n`).join('');
+  return write(stdout, formatWhole(format, 'select fewer keys, or omit -j to stream the output'));
+}
+
+/** Refuses output beyond V8's longest string. `format` must not recurse deeply, which also throws a RangeError. */
+export function formatWhole<Text>(format: () => Text, hint: string): Text {
+  try {
+    return format();
+  } catch (cause) {
+    const { name, code } = cause as NodeJS.ErrnoException;
+    if (name !== 'RangeError' && code !== 'ERR_STRING_TOO_LONG') throw cause;
+    throw new MokvError('USAGE', 'the output exceeds the limit of 512 MiB', { hint, cause });
+  }
 }
 
 /** Prints the records as an array under `name` in one JSON document, or one per line with `-o ndjson`. */
