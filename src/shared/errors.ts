@@ -93,6 +93,12 @@ export function hintOf(error: MokvError): Hint | undefined {
   return adviceByError.get(error) ?? error.hint;
 }
 
+/** Recursive parsers without a depth limit fail in this way on deeply nested input. */
+export function isStackOverflow(error: unknown): boolean {
+  // biome-ignore lint/plugin: V8's range errors differ only in their text.
+  return error instanceof RangeError && error.message === 'Maximum call stack size exceeded';
+}
+
 /** Returns the message of a caught value, which need not be an Error. */
 export function messageOf(error: unknown): string {
   return Error.isError(error) ? error.message : String(error);

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual, types } from 'node:util';
 import { mustBe } from '../../shared/formats/check-fields.ts';
+import { isJson } from '../../shared/formats/json.ts';
 import { findMismatch, JsonEdit } from './json-edit.ts';
 import { at, type Path, parseValue, stringifyValue, valueError } from './json-values.ts';
 
@@ -83,7 +84,8 @@ export class JsonCodec<Value, Input> implements Codec<Value, Input> {
 
   #parse(text: string, key: string, code: 'USAGE' | 'CORRUPT'): Value | Promise<Value> {
     const value = parseValue(text);
-    if (value === undefined) throw valueError(code, key, 'is not JSON');
+    if (value === undefined)
+      throw valueError(code, key, isJson(text) ? 'is nested too deeply' : 'is not JSON');
     if (this.#schema === undefined) return value as Value;
     // A schema's messages and exceptions may quote the value, so only the path is reported.
     const fail = (path: Path = []): never => {

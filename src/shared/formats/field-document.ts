@@ -110,7 +110,8 @@ export class DocumentField {
 
   #parseRoot(): Field {
     // YAML would accept some broken JSON, and read a NaN in it as a string.
-    if (/^[\s[]*\{\s*"/.test(this.#text)) throw this.#invalid('valid JSON', this.#editHint);
+    if (/^[\s[]*\{\s*"/.test(this.#text) && !isJson(this.#text))
+      throw this.#invalid('valid JSON', this.#editHint);
     try {
       return parseYamlFields(this.#text);
     } catch (error) {

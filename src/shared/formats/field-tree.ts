@@ -1,6 +1,6 @@
 import { type Node, type ParseError, parseTree } from 'jsonc-parser';
 import { isAlias, isMap, isScalar, type ParsedNode } from 'yaml';
-import { MokvError } from '../errors.ts';
+import { isStackOverflow, MokvError } from '../errors.ts';
 import { positionAt, type TextPosition } from './text.ts';
 import { parseYamlDocument } from './yaml.ts';
 
@@ -32,8 +32,8 @@ export function parseJsonFields(text: string): Field | undefined {
     const root = parseTree(text, errors, { allowTrailingComma: true });
     return root && errors.length === 0 ? fromJson(text, root) : undefined;
   } catch (error) {
-    // The stack overflowed. The YAML parser reports the depth.
-    if (error instanceof RangeError) return undefined;
+    // The YAML parser reports the depth.
+    if (isStackOverflow(error)) return undefined;
     throw error;
   }
 }

@@ -1,4 +1,5 @@
 import { firstWhere } from '../binary-search.ts';
+import { isStackOverflow } from '../errors.ts';
 import { limits } from '../keys/size-limits.ts';
 import { quoted } from '../text/quoted.ts';
 import { isPlainObject } from './check-fields.ts';
@@ -18,6 +19,7 @@ export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text, reviver);
   } catch (error) {
+    if (isStackOverflow(error)) throw new SyntaxError('nested too deeply', { cause: error });
     throw hasExcerpt(error) ? unexpectedCharacterError(text) : error;
   }
 }
@@ -105,7 +107,7 @@ export function withoutJsonComments(text: string): string {
 /**
  * Like JSON.parse, but lets the caller preserve numbers that may lose precision as doubles. `convert` receives the
  * source text of each such number and returns a replacement value, or undefined to keep the double. Identical literals
- * share one replacement. Returns undefined for invalid JSON.
+ * share one replacement. Returns undefined for invalid JSON, or if it is nested too deeply to convert them.
  */
 export function parseExactJson(text: string, convert: (source: string) => unknown): unknown {
   // A reviver doubles the time to parse, so use it only if needed.

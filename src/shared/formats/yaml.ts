@@ -114,7 +114,11 @@ function checkSize(text: string, fail: Fail): void {
     values += valuesAddedBy(type, previous);
     if (type !== 'space' && type !== 'newline') previous = type;
     const excess = exceededLimit(tokens, values - 1, token.length);
-    if (excess !== undefined) throw limitError(fail, offset, excess);
+    if (excess !== undefined) {
+      // Report the depth instead if that is what makes the input so long.
+      Array.from(parseTokens(text.slice(0, sizes.fileKeysMax), fail));
+      throw limitError(fail, offset, excess);
+    }
     if (token !== CST.SCALAR && token !== CST.DOCUMENT) offset += token.length;
   }
 }
@@ -151,7 +155,7 @@ function* parseTokens(text: string, fail: Fail): Generator<CST.Token, void, void
       if (token.type === 'error') return yield* parser.end();
     }
     if (parser.stack.length > limits.depthMax) {
-      throw limitError(fail, parser.offset, `${limits.depthMax} levels`);
+      throw limitError(fail, parser.offset, `${limits.depthMax} levels of nesting`);
     }
   }
   yield* parser.end();

@@ -69,9 +69,10 @@ export function readYaml(text: string, syntax = 'YAML'): unknown {
     const reason = /duplicated mapping key|max(Depth|Aliases|TotalMergeKeys) \(\d+\)/.exec(
       error.reason,
     );
+    const what = reason?.[1] === 'Depth' ? `more than ${depthMax} levels of nesting` : reason?.[0];
     const place = placeOf(text, error.mark?.position ?? 0);
     // biome-ignore lint/style/useErrorCause: the parser's error quotes the value.
-    throw new ValueProblem(`not valid ${syntax} ${place}${reason ? `: ${reason[0]}` : ''}`);
+    throw new ValueProblem(`not valid ${syntax} ${place}${what ? `: ${what}` : ''}`);
   }
 }
 

@@ -1,6 +1,6 @@
 import { Validator as Evaluator, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { MokvError } from '../errors.ts';
-import { tryParseJson } from '../formats/json.ts';
+import { isJson, tryParseJson } from '../formats/json.ts';
 import { nearestName } from '../text/nearest-name.ts';
 import { jsonText, quoted } from '../text/quoted.ts';
 import { type Guard, schemaFormats } from './guard.ts';
@@ -66,6 +66,7 @@ class Rules {
       this.#literals.add(name).add(typeof value === 'object' ? name : value);
       return value;
     }) as Schema;
+    if (root === undefined && isJson(text)) throw invalidSchema('it is nested too deeply');
     const checked = new CheckedSchema(root);
     this.#evaluator = createEvaluator(root, checked, this.work);
     const { type, $ref } = Object(root);

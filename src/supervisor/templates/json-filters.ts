@@ -1,6 +1,6 @@
 import type { Liquid } from 'liquidjs';
 import { MokvError } from '../../shared/errors.ts';
-import { parseExactJson, significantDigits } from '../../shared/formats/json.ts';
+import { isJson, parseExactJson, significantDigits } from '../../shared/formats/json.ts';
 import { WrappedValue } from './wrap-liquid.ts';
 
 const integer = /^-?\d+$/;
@@ -18,8 +18,11 @@ function parseValue(text: string): unknown {
   const value = parseExactJson(text, (source) =>
     fitsDouble(source) ? undefined : new ExactNumber(source),
   );
-  if (value === undefined) throw new MokvError('CONFIG', 'value is not valid JSON');
-  return value;
+  if (value !== undefined) return value;
+  throw new MokvError(
+    'CONFIG',
+    `value is ${isJson(text) ? 'nested too deeply' : 'not valid JSON'}`,
+  );
 }
 
 /** Whether the number can be parsed as a double without losing precision. Formatting may change: 1.50 prints as 1.5. */

@@ -11,7 +11,7 @@ import {
   Value,
 } from 'liquidjs';
 import { childEnvironment } from '../../shared/child-environment.ts';
-import { MokvError, messageOf } from '../../shared/errors.ts';
+import { isStackOverflow, MokvError, messageOf } from '../../shared/errors.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import type { Entry } from '../keys/key-entries.ts';
 import { adaptConditions } from './conditions.ts';
@@ -41,8 +41,7 @@ export function parseTemplate(text: string, path: string, budget: Budget = new B
   const reader = new ValueReader(liquid, budget);
   const adaptTag = adaptConditions(liquid, reader);
   meterEngine(liquid, budget);
-  const parsed = parse(liquid, text, path);
-  const nodes = [...walk(parsed)];
+  const { parsed, nodes } = parse(liquid, text, path);
   for (const node of nodes) {
     for (const value of node.arguments?.() ?? []) {
       if (!(value instanceof Value)) continue;
@@ -110,13 +109,16 @@ function assignsData(node: Node): boolean {
   return [...(node.localScope?.() ?? [])].some(({ content }) => content === 'data');
 }
 
-function parse(liquid: Liquid, text: string, path: string): Node[] {
+function parse(liquid: Liquid, text: string, path: string): { parsed: Node[]; nodes: Node[] } {
   try {
-    return new LinearParser(liquid).parse(text);
+    const parsed = new LinearParser(liquid).parse(text);
+    return { parsed, nodes: [...walk(parsed)] };
   } catch (cause) {
     throw templateError(path, text, cause);
   }
 }
+
+const tooDeep = 'tags, an expression or a value are nested too deeply';
 
 /** Liquid's errors quote the template and the values, so they are described here, and not kept as the cause. */
 function templateError(path: string, text: string, error: unknown, key?: string): MokvError {
@@ -124,7 +126,8 @@ function templateError(path: string, text: string, error: unknown, key?: string)
   const own = originalError instanceof MokvError ? originalError : undefined;
   // Filters such as `where_exp` parse a string, which may be a value.
   const place = token?.input === text ? token : undefined;
-  const what = own?.message ?? describeProblem(error, place);
+  const what =
+    own?.message ?? (isStackOverflow(originalError) ? tooDeep : describeProblem(error, place));
   const line = place ? `:${place.getPosition()[0]}` : '';
   // An INVALID_ARGUMENT already names its key.
   const source = key && own?.code !== 'INVALID_ARGUMENT' ? ` (reading the key ${quoted(key)})` : '';

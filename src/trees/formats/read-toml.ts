@@ -1,4 +1,5 @@
 import { type AST, getStaticTOMLValue, ParseError, parseTOML } from 'toml-eslint-parser';
+import { isStackOverflow, MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
 import { type Input, readText } from '../../shared/files/input.ts';
 import type { DocumentPath, FileContent } from './file-content.ts';
@@ -27,13 +28,10 @@ export async function readToml(input: Input, content: FileContent): Promise<void
       const hint = 'if the input is not TOML, select its format with --format';
       throw malformedInputError(where, error, hint);
     }
-    if (!(error instanceof RangeError)) throw error;
-    // Deep nesting and very long strings both overflow the parser's stack.
-    throw malformedInputError(
-      'the TOML is nested too deeply, or has a string of over 100000 characters',
-      error,
-      "store a large value with 'mokv set KEY @file'",
-    );
+    if (!isStackOverflow(error)) throw error;
+    const what = 'the TOML is nested too deeply, or has a string of over 100000 characters';
+    const hint = "store a large value with 'mokv set KEY @file'";
+    throw new MokvError('USAGE', what, { hint, cause: error });
   }
 }
 
