@@ -22,7 +22,7 @@ const belowCommands = [
  * Patterns are globs that match files under src/, Node built-ins (`node:`) or packages (`npm:`).
  */
 export const layers: Readonly<Record<string, readonly string[]>> = {
-  'shared/': ['node:*', 'npm:{fastest-levenshtein,jsonc-parser,yaml}'],
+  'shared/': ['node:*', 'npm:{diff,fastest-levenshtein,jsonc-parser,yaml}'],
   'shared/guards/': ['shared/**', 'node:*', 'npm:{@cfworker/json-schema,js-yaml,re2js}'],
   'shared/version.ts': ['../package.json'],
   'api/': ['shared/**', 'node:*', 'npm:{@grpc/grpc-js,protobufjs}'],
