@@ -1,7 +1,8 @@
 import { hasKey, peek } from '../../client/keys/read-keys.ts';
 import type { ReadOptions } from '../../client/kv-api.ts';
 import type { KvClient } from '../../client/kv-client.ts';
-import { MokvError } from '../../shared/errors.ts';
+import { ignoreUnlessOutage } from '../../client/routing/call-errors.ts';
+import { ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { samplesMax } from '../../shared/keys/key-samples.ts';
 import type { Risk } from '../../shared/safety-checks.ts';
@@ -33,7 +34,9 @@ export async function folderHint(
 ): Promise<Hint | undefined> {
   for (const key of keys.slice(0, samplesMax)) {
     const prefix = asFolder(key);
-    if (await isFolder(client, key, read)) {
+    const hasKeys = await isFolder(client, key, read).catch(ignoreMokvError);
+    if (hasKeys === undefined) break;
+    if (hasKeys) {
       return advice`${quoted(prefix)} is a folder; try: ${suggest(relativeKeyPath(context, prefix))}`;
     }
     const slashSuggestion = await slashHint(context, client, read, key);
@@ -47,13 +50,15 @@ export function showsHints({ options }: LocalRun): boolean {
   return !options.quiet && !isJson(options.output);
 }
 
-/** Whether any key is under `name`. False if the lookup fails, e.g. for a write-only user. */
+/** Whether any key is under `name`. False if the lookup is refused, e.g. for a write-only user. */
 export async function isFolder(
   client: KvClient,
   name: string,
   read: ReadOptions,
 ): Promise<boolean> {
-  return (await orFailure(hasKey(client, { prefix: asFolder(name) }, read))) === true;
+  return (
+    (await hasKey(client, { prefix: asFolder(name) }, read).catch(ignoreUnlessOutage)) === true
+  );
 }
 
 export function folderRisk(name: string, hint: Hint): Risk {

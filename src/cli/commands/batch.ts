@@ -82,9 +82,9 @@ const limits = {
 /** Runs operations concurrently and prints their results in input order. */
 async function runBatch(run: Run<typeof ifExistsFlag>, file: string | undefined): Promise<void> {
   const printer = new ResultPrinter(run);
-  await withClient(run, async (client, limited) => {
+  await withClient(run, async (client, given) => {
     // Ignore errors here: if the cluster is unavailable, each operation reports its own failure.
-    const all = await inChangeset(client, limited).catch(() => limited);
+    const call = await inChangeset(client, given).catch(() => given);
     const open: Promise<void>[] = [];
     // A guarded `set` can take several RPCs, so later operations on its key must wait to stay in order.
     const guarded = new Map<string, Promise<OperationResult>>();
@@ -93,7 +93,6 @@ async function runBatch(run: Run<typeof ifExistsFlag>, file: string | undefined)
         const operation = parseLine(line);
         const { key } = operation;
         if (guarded.has(key)) await guarded.get(key);
-        const call = { ...all, perfDeadline: performance.now() + run.options.timeout };
         let result = runOperation(run, client, operation, call).catch(asFailure);
         if (isGuarded(operation)) {
           result = result.finally(() => guarded.delete(key));

@@ -12,7 +12,7 @@ import { parseEndpoint } from '../../shared/net/host-port.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { devQuorumHint } from '../../terminal/dashboard-host.ts';
 import { asReplSteps } from '../../terminal/shell-words.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { defineCommand, isTyped, type Run } from '../framework/command-context.ts';
 import { printResult } from '../framework/output/output.ts';
 import { callEach, successesOf } from './shared/call-nodes.ts';
@@ -31,7 +31,7 @@ export const command = defineCommand({
 async function diagnose(run: Run): Promise<void> {
   const { security } = await resolveConnection(run.environment, run.options);
   const isBehindProxy = security.type === 'token' && security.cacert.value === systemCa;
-  const observed = await withClient(run, async (client, call) =>
+  const observed = await withDeadline(run, async (client, call) =>
     inspect(client, await fetchClusterView(client, call), call.signal),
   );
   const assessment = assess({ ...observed, trustsClusterCa: !isBehindProxy });

@@ -64,10 +64,10 @@ async function du(run: Run<typeof flags>, path: string | undefined = ''): Promis
     const report = await client.usage(prefix, { ...read, ...restricted, limit });
     if (prefix !== '' && isEmpty(report.total))
       throw await folderNotFound(run, client, read, { path, prefix });
-    const { signal, perfDeadline } = read;
+    const { signal, patienceMs } = read;
     const guards = await (consistency === 'stale'
       ? printWarning(run, 'a stale read does not show quotas')
-      : client.guards.list({ signal, perfDeadline }).catch((error: unknown) => {
+      : client.guards.list({ signal, patienceMs }).catch((error: unknown) => {
           // During an upgrade, the leader may be older than the node that measured the folders.
           if (!hasCode(error, 'UNIMPLEMENTED')) throw error;
         }));

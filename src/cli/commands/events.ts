@@ -12,7 +12,7 @@ import {
 } from '../../shared/events/repeated-elections.ts';
 import { orFailure } from '../../shared/failures.ts';
 import { parseSince } from '../framework/arguments/as-of-options.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { flag, parseWholeNumber } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { isJson, printData, writeLines } from '../framework/output/output.ts';
@@ -75,7 +75,7 @@ type Row = Repeated<ClusterEvent>;
 /** Prints past events from all nodes in chronological order, then streams new ones if --follow is set. */
 async function printEvents(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
-  await withClient(run, async ({ cluster }, call) => {
+  await withDeadline(run, async ({ cluster }, call) => {
     const { node } = options;
     const targets =
       node === undefined

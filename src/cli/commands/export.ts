@@ -16,7 +16,7 @@ import { endsMidSegment } from '../../trees/tree-prefix.ts';
 import { limitTree } from '../../trees/tree-size.ts';
 import { allowPartialFlag, reportPartialRead } from '../advice/restricted-reads.ts';
 import { asOfFlags } from '../framework/arguments/as-of-options.ts';
-import { withTransferClient } from '../framework/arguments/connection-options.ts';
+import { withClient } from '../framework/arguments/connection-options.ts';
 import { flag } from '../framework/arguments/flags.ts';
 import {
   createKeyFilter,
@@ -152,7 +152,7 @@ async function readCluster(
     isPartial = true;
   };
   try {
-    return await withTransferClient(run, async (client, call) => {
+    return await withClient(run, async (client, call) => {
       // For a historical read, narrow the range to the literal prefix of the --match pattern, because versions kept by
       // retention rules can only be read by prefix.
       const range = past ? watchedRange(selection) : selection.range;

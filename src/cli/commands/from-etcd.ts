@@ -8,7 +8,7 @@ import { MokvError } from '../../shared/errors.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../framework/arguments/confirm.ts';
-import { withTransferClient } from '../framework/arguments/connection-options.ts';
+import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printNote, printResult } from '../framework/output/output.ts';
@@ -71,7 +71,7 @@ async function migrateFromEtcd(
   // Import lazily so that help and completion, which load this file, don't load grpc-js.
   const { EtcdClient } = await import('../../client/etcd/etcd-client.ts');
   using connection = await EtcdClient.open(access);
-  await withTransferClient(run, async ({ cluster }, call) => {
+  await withClient(run, async ({ cluster }, call) => {
     const target = { cluster, call };
     const { keys: present } = await cluster.leaderStatus(call);
     await checkTarget(target);

@@ -70,7 +70,6 @@ Secrets are masked in every output format. Only a terminal shortens long lines.`
   arguments: [argument('<text>', 'text to search for, up to 256 bytes'), prefixArgument],
   flags,
   formats: ['plain', 'json', 'ndjson'],
-  timeout: '30s',
   // One JSON document per key.
   schema: ({ z, keySchema, rawKeyShape }) =>
     z.object({

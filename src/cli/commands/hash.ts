@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import type { ClusterClient } from '../../client/administration/cluster-client.ts';
 import type { CallLimits } from '../../client/connection/call-limits.ts';
 import { MokvError } from '../../shared/errors.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { flag, type OptionsOf, parseWholeNumber } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { listFormats, printListing } from '../framework/output/output.ts';
@@ -69,7 +69,7 @@ type Hash = mokv.v1.HashResponse;
 /** Throws UNHEALTHY if the hashes differ or a node doesn't respond. */
 async function printHashes(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
-  const outcomes = await withClient(run, ({ cluster }, call) =>
+  const outcomes = await withDeadline(run, ({ cluster }, call) =>
     options.all ? hashAllNodes(cluster, options, call) : hashOneNode(cluster, options, call),
   );
   const hashes = successesOf(outcomes).map(({ answer }) => answer);

@@ -14,7 +14,7 @@ import { formatHostPort, parseHostPort } from '../../shared/net/host-port.ts';
 import { dialOptions } from '../../shared/net/resolver.ts';
 import { count } from '../../shared/text/quantity.ts';
 import { quoted } from '../../shared/text/quoted.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { listFormats, printListing, printNote } from '../framework/output/output.ts';
@@ -84,7 +84,7 @@ async function printHealth(run: Run<typeof flags>): Promise<void> {
   const { options } = run;
   const [healths, assessment] =
     options.http === undefined
-      ? await withClient(run, (client, call) =>
+      ? await withDeadline(run, (client, call) =>
           Promise.all([
             checkNodes(client, options, call),
             options.all ? fetchClusterView(client, call).then(assess) : undefined,

@@ -15,7 +15,7 @@ import { describeUntyped } from '../../trees/plan/read-target.ts';
 import { checkSiblings } from '../../trees/plan/sibling-trees.ts';
 import { endsMidSegment } from '../../trees/tree-prefix.ts';
 import { rejectFullKeyInput } from '../advice/check-path.ts';
-import { withTransferClient } from '../framework/arguments/connection-options.ts';
+import { withClient } from '../framework/arguments/connection-options.ts';
 import { argument, flag } from '../framework/arguments/flags.ts';
 import { openInput } from '../framework/arguments/read-input.ts';
 import { noteFlag } from '../framework/arguments/write-options.ts';
@@ -89,7 +89,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
   const onProgress = (done: { readonly sent: number }): void => {
     processed = dryRun ? 0 : done.sent;
   };
-  const result = await withTransferClient(run, async (client, call) => {
+  const result = await withClient(run, async (client, call) => {
     const write = dryRun ? call : await inChangeset(client, call);
     const keepsTypes = await client.recordsValueTypes(call);
     const options = { ...write, ifAbsent, dryRun, onProgress };

@@ -1,6 +1,6 @@
 import { MokvError } from '../../shared/errors.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { argument } from '../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../framework/command-context.ts';
 import { printNote, printResult } from '../framework/output/output.ts';
@@ -36,7 +36,7 @@ export const command: GroupDeclaration = {
 };
 
 async function showLeader(run: Run): Promise<void> {
-  const { leaderId, leaderAddr, term } = await withClient(run, (client, call) =>
+  const { leaderId, leaderAddr, term } = await withDeadline(run, (client, call) =>
     client.cluster.leaderStatus(call),
   );
   await printResult(run, {
@@ -46,7 +46,7 @@ async function showLeader(run: Run): Promise<void> {
 }
 
 async function transferLeadership(run: Run, target?: string): Promise<void> {
-  const id = await withClient(run, ({ cluster }, call) =>
+  const id = await withDeadline(run, ({ cluster }, call) =>
     cluster.transferLeadership(target, call).catch(async (error: unknown) => {
       const isRejected = error instanceof MokvError && error.code === 'INVALID_ARGUMENT';
       if (!isRejected || (await cluster.leaderStatus(call)).leaderId !== target) throw error;
@@ -58,6 +58,6 @@ async function transferLeadership(run: Run, target?: string): Promise<void> {
 }
 
 async function stepDown(run: Run): Promise<void> {
-  await withClient(run, (client, call) => client.cluster.stepDown(call));
+  await withDeadline(run, (client, call) => client.cluster.stepDown(call));
   await printResult(run, { text: 'OK', record: { stepped_down: true } });
 }

@@ -4,7 +4,7 @@ import {
   confirmFlags,
   requireConfirmable,
 } from '../framework/arguments/confirm.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printResult } from '../framework/output/output.ts';
 import { warnOfCaKey } from './member/change-member.ts';
@@ -27,7 +27,7 @@ export const command = defineCommand({
  */
 async function leave(run: Run<ConfirmOptions>): Promise<void> {
   requireConfirmable(run, 'leaving the cluster');
-  const status = await withClient(run, ({ cluster }, call) => cluster.statusOfOnly(call));
+  const status = await withDeadline(run, ({ cluster }, call) => cluster.statusOfOnly(call));
   const id = status.nodeId;
   const server = status.servers.find((one) => one.id === id);
   const consequence =
@@ -36,7 +36,7 @@ async function leave(run: Run<ConfirmOptions>): Promise<void> {
   if (server !== undefined) await warnOfRaise(run, status, id);
   await confirm(run, `${consequence}. Remove and stop ${id}?`);
   // Start a new deadline, because the user may have spent a long time at the prompt.
-  await withClient(run, async ({ cluster, gossip }, call) => {
+  await withDeadline(run, async ({ cluster, gossip }, call) => {
     if (server !== undefined) await cluster.removeMember(id, call);
     await gossip.leave(call);
   });

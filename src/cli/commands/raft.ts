@@ -2,7 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { countVoters, quorumRecord, quorumText } from '../../client/health/quorum.ts';
 import { formatBytes, formatShortDuration } from '../../shared/text/quantity.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { argument, flag, parseWholeNumber } from '../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../framework/command-context.ts';
 import { formatTable } from '../framework/output/format-table.ts';
@@ -66,7 +66,7 @@ export const command: GroupDeclaration = {
 };
 
 async function printRaftInfo(run: Run, id?: string): Promise<void> {
-  const status = await withClient(run, ({ cluster }, call) =>
+  const status = await withDeadline(run, ({ cluster }, call) =>
     id === undefined ? cluster.leaderStatus(call) : cluster.statusOf(id, call),
   );
   await printResult(run, { text: formatRaftInfo(status), record: raftRecord(status) });
@@ -103,7 +103,7 @@ function compactLogs(run: Run<typeof allFlag>, id?: string): Promise<void> {
 
 /** Lists the servers in the leader's Raft configuration. */
 async function printConfiguration(run: Run): Promise<void> {
-  const status = await withClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
+  const status = await withDeadline(run, ({ cluster }, call) => cluster.leaderStatus(call));
   const { servers, configurationIndex, leaderId } = status;
   const voters = countVoters(servers);
   await printListing(run, {

@@ -119,24 +119,22 @@ async function setField(
   const textFor = ({ field }: DocumentField): string =>
     text === typed || field?.text.endsWith('\n') ? text : text.replace(/^(.*)\r?\n$/, '$1');
   const expiry = { ttlMs, leaseId, keepTtl: ttlMs === undefined && leaseId === undefined };
+  const perfDeadline = performance.now() + run.options.timeout;
   return withClient(run, (client, call) =>
     retryConflicts(async () => {
       const item = await client.find(key, call);
       if (item === undefined) throw keysNotFound(run, 'get', [key]);
-      const leftMs = call.perfDeadline - performance.now();
       const field = fieldOf(item);
       checkConditions(run, item, field);
       if (ifEmpty && !field.isBlank) throw erasedValueError([key]);
       const old = run.options.prev ? field.read() : undefined;
       const condition = revisionCondition(item.modRevision);
       const edited = field.write(textFor(field));
-      // Parsing 1 MB of YAML takes seconds, which don't count against the write.
-      const perfDeadline = performance.now() + leftMs;
-      const write = { ...call, ...expiry, perfDeadline, valueType: item.valueType, condition };
+      const write = { ...call, ...expiry, valueType: item.valueType, condition };
       const result = await orFailure(client.set(key, edited, write), ['CONDITION_FAILED']);
       if (result instanceof MokvError) return { conflict: result };
       return { value: { ...result, previous: old && { ...item, value: old } } };
-    }, call.perfDeadline),
+    }, perfDeadline),
   );
 }
 

@@ -174,9 +174,7 @@ async function show(run: Run<typeof flags>, key: string): Promise<void> {
 async function showSelected(run: Run<typeof flags>, selection: Selection): Promise<void> {
   const printer = new RecordPrinter(run);
   let leases: LeaseTimes | undefined;
-  await withClient(run, async (client, { signal }) => {
-    // Unlike a deadline, a timeout excludes the time spent waiting for the output to be read.
-    const call = { timeoutMs: run.options.timeout, signal };
+  await withClient(run, async (client, call) => {
     const read = {
       ...call,
       ...selection.matching,

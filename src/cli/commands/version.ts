@@ -1,6 +1,6 @@
 import { buildText, commit, version } from '../../shared/version.ts';
 import { escapeLine } from '../../terminal/escape-control.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { flag } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printResult } from '../framework/output/output.ts';
@@ -32,7 +32,7 @@ async function printVersion(run: Run<typeof flags>): Promise<void> {
     await printResult(run, { text, record: own });
     return;
   }
-  const status = await withClient(run, (client, call) => client.cluster.status(call));
+  const status = await withDeadline(run, (client, call) => client.cluster.status(call));
   await printResult(run, {
     text: `${text}\n${escapeLine(`server ${status.nodeId}: mokv ${buildText(status)}`)}`,
     record: {

@@ -17,7 +17,7 @@ import { meetsLevel } from '../../shared/cluster/member-state.ts';
 import { type ErrorCode, ignoreMokvError, MokvError } from '../../shared/errors.ts';
 import { hasCode, orFailure, unreachableCodes, wrapError } from '../../shared/failures.ts';
 import { errnoCodeOf } from '../../shared/files/file-error.ts';
-import { withClient } from '../framework/arguments/connection-options.ts';
+import { withDeadline } from '../framework/arguments/connection-options.ts';
 import { flag, parseWholeNumber } from '../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../framework/command-context.ts';
 import { printNote, printResult } from '../framework/output/output.ts';
@@ -100,7 +100,7 @@ async function pollCondition(
     return endpoints.source === 'default' ? endpoints.value.join() : undefined;
   };
   const first = await findDefault();
-  return withClient(run, (client) =>
+  return withDeadline(run, (client) =>
     retryUntilDeadline(waiting, unreachableCodes, async (call) => {
       const current = first && (await findDefault());
       if (current && current !== first) return 'moved';

@@ -207,11 +207,11 @@ export interface Declaration {
   readonly flags?: readonly Option[];
   /** The values accepted by `-o`; defaults to plain, json and ndjson. An empty list omits the output flags. */
   readonly formats?: readonly OutputFormat[];
-  /** Overrides the default `--timeout` of 5s. */
+  /** Overrides the default `--timeout` of 5s, for a command that uses `withDeadline` or is a 'transfer'. */
   readonly timeout?: string;
   /**
    * 'none': the command doesn't connect to a cluster and has no connection flags.
-   * 'transfer': the command moves bulk data with `withTransferClient`; `--timeout` is an idle timeout (default 30s).
+   * 'transfer': the command moves bulk data, so `--timeout` defaults to 30s.
    */
   readonly connection?: 'none' | 'transfer';
   /**

@@ -60,16 +60,16 @@ export function withIdleTimeout(
 
 /**
  * Limits a listing, whose timeout counts only the time spent waiting for the server, because its consumer may pause for
- * any length of time. A deadline that the caller set is absolute and still applies.
+ * any length of time. The default timeout applies to each message. A deadline that the caller set is absolute.
  */
 export function withListingTimeout(
   call: CallLimits,
   { perfDeadline = Number.POSITIVE_INFINITY, timeoutMs, patienceMs }: CallOptions,
 ): CallLimits {
-  const hasTimeout = timeoutMs !== undefined || patienceMs === undefined;
-  const waitMs =
-    hasTimeout && call.perfDeadline < perfDeadline ? remainingMs(call.perfDeadline) : undefined;
-  return { ...call, perfDeadline, patienceMs, waitMs };
+  if (call.perfDeadline >= perfDeadline) return { ...call, patienceMs };
+  if (timeoutMs !== undefined)
+    return { ...call, perfDeadline, patienceMs, waitMs: remainingMs(call.perfDeadline) };
+  return { ...call, perfDeadline, patienceMs: patienceMs ?? streamTimeoutMs };
 }
 
 /** Returns the whole milliseconds until a `performance.now()` time. Negative once it has passed. */

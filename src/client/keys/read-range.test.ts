@@ -2,6 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import { mokv } from '../../api/gen/messages.js';
 import { MokvError } from '../../shared/errors.ts';
+import { Connection } from '../connection/connection.ts';
 import type { RangeEntry } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import type { RoutedCalls } from '../routing/routed-calls.ts';
@@ -25,6 +26,18 @@ describe('range', () => {
     );
   });
 
+  it('has no deadline while messages arrive, unless the caller sets one', async () => {
+    const client = await filled(['a']);
+    using stream = vi.spyOn(Connection.prototype, 'stream');
+    await client.count({});
+    await Array.fromAsync(client.rangeAll({}));
+    await client.count({}, { timeoutMs: 5000 });
+    const idle = { perfDeadline: Infinity, patienceMs: expect.any(Number) };
+    const [count, all, limited] = stream.mock.calls.map(([, , limits]) => limits);
+    expect([count, all]).toMatchObject([idle, idle]);
+    expect(limited?.perfDeadline).toBeLessThan(Infinity);
+  });
+
   it('counts', async () => {
     const client = await filled(['a', 'b', 'x']);
     expect(await client.count({ end: 'c' })).toEqual({ count: 2, revision: 3 });
@@ -35,7 +48,8 @@ describe('usage', () => {
   function usageFrom(responses: readonly mokv.v1.IRangeResponse[]): ReturnType<typeof readUsage> {
     const stream = () =>
       responses.map((one) => new mokv.v1.RangeResponse({ restricted: false, ...one }));
-    const run = (...all: unknown[]) => (all[3] as (connection: unknown) => unknown)({ stream });
+    const run = (...all: unknown[]) =>
+      (all[3] as (...attempt: unknown[]) => unknown)({ stream }, { perfDeadline: Infinity });
     return readUsage({ run } as unknown as RoutedCalls, '', { limit: 1 });
   }
 

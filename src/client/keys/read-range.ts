@@ -5,7 +5,7 @@ import { hasCode, wrapError } from '../../shared/failures.ts';
 import { mayBeInexact } from '../../shared/keys/byte-string.ts';
 import { sum } from '../../shared/sum.ts';
 import { toWireNumber } from '../check-arguments.ts';
-import type { CallLimits } from '../connection/call-limits.ts';
+import { type CallLimits, deadlineOf, remainingMs } from '../connection/call-limits.ts';
 import type { Connection } from '../connection/connection.ts';
 import type {
   KeyRange,
@@ -86,7 +86,7 @@ export function readUsage(
   const request = rangeRequest({ prefix }, { ...options, ...grouping });
   const report = restrictionReporter(options);
   return calls.run(keysService.range, readKind(options), options, (connection, call) =>
-    sumUsage(connection.stream(keysService.range, request, call), limit || Infinity, report),
+    sumUsage(streamRange(connection, request, call, options), limit || Infinity, report),
   );
 }
 
@@ -300,8 +300,20 @@ function readMessages(
   options: ReadOptions,
 ): Promise<mokv.v1.RangeResponse[]> {
   const read = (connection: Connection, call: CallLimits) =>
-    Array.fromAsync(connection.stream(keysService.range, request, call));
+    Array.fromAsync(streamRange(connection, request, call, options));
   return calls.run(keysService.range, readKind(options), options, read);
+}
+
+/** Unless the caller has limited the whole call, the attempt's time applies to each message, so any size can be read. */
+function streamRange(
+  connection: Connection,
+  request: mokv.v1.IRangeRequest,
+  call: CallLimits,
+  options: ReadOptions,
+): AsyncIterable<mokv.v1.RangeResponse> {
+  const patienceMs = Math.max(remainingMs(call.perfDeadline), 1);
+  const idle = deadlineOf(options) === undefined && { perfDeadline: Infinity, patienceMs };
+  return connection.stream(keysService.range, request, { ...call, ...idle });
 }
 
 type RestrictionReporter = (message: mokv.v1.RangeResponse) => void;

@@ -4,7 +4,6 @@ import { type ErrorCode, type ErrorDetails, hintOf, MokvError } from '../../shar
 import { FailedCall } from '../connection/call-status.ts';
 import { isWrongCluster } from '../connection/cluster-pin.ts';
 import { isIncompatible } from '../connection/connection-failure.ts';
-import type { CallOptions } from '../kv-api.ts';
 import { optionNames } from '../option-names.ts';
 import { explainUnsupported } from '../unsupported-server.ts';
 
@@ -100,17 +99,6 @@ export function expiredDeadlineError(): MokvError {
   return new MokvError('DEADLINE_EXCEEDED', 'the deadline expired before the call started');
 }
 
-/** Adds the caller's idle timeout (`patienceMs`), if set, to the error message. */
-export function idleTimeoutError(failure: MokvError, { patienceMs }: CallOptions): MokvError {
-  if (patienceMs === undefined) return failure;
-  const { code, message, metadata } = failure;
-  return new MokvError(code, `gave up after ${patienceMs / 1000} s: ${message}`, {
-    hint: hintOf(failure),
-    metadata,
-    cause: failure,
-  });
-}
-
 /**
  * Copies an error for a library caller, since several calls may fail with the same instance. The copy's stack points to
  * the call site instead of the response handler, and a CANCELLED error gets the abort reason as its cause. Call this in
@@ -138,6 +126,11 @@ export function canResume(error: unknown): boolean {
 export function isOutage(error: unknown): error is MokvError {
   if (!(error instanceof MokvError) || isIncompatible(error)) return false;
   return canResume(error) || error.code === 'DEADLINE_EXCEEDED' || error.code === 'OUTCOME_UNKNOWN';
+}
+
+/** A `catch` handler for an optional call. An outage still fails, or each later call would wait for its timeout too. */
+export function ignoreUnlessOutage(error: unknown): undefined {
+  if (!(error instanceof MokvError) || isOutage(error)) throw error;
 }
 
 /** Whether the error is a definitive response from the leader, rather than a sign of an unhealthy server or cluster. */

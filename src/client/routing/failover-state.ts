@@ -1,7 +1,6 @@
 import type { MokvError } from '../../shared/errors.ts';
 import type { CallLimits } from '../connection/call-limits.ts';
 import type { CallOptions } from '../kv-api.ts';
-import { idleTimeoutError } from './call-errors.ts';
 import type { CallKind } from './call-kinds.ts';
 import type { Route } from './route.ts';
 import type { MonitoredAttempt } from './stall-monitor.ts';
@@ -33,15 +32,6 @@ export interface FailedAttempt {
   readonly control: MonitoredAttempt;
   readonly ms: number;
   readonly failure: MokvError;
-}
-
-/**
- * Creates the error for a call that timed out. Reports an idle timeout unless the call's deadline expired before the
- * idle timeout could have.
- */
-export function timeoutError({ call, options, route, startedMs }: FailoverState): MokvError {
-  const isEarly = call.perfDeadline + failoverLimits.passMs < startedMs + (options.patienceMs ?? 0);
-  return isEarly ? route.summary() : idleTimeoutError(route.summary(), options);
 }
 
 /** Whether the final attempt, cut off by the deadline, has a less informative error than the earlier attempts. */

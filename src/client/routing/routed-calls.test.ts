@@ -141,10 +141,10 @@ describe('a client that was given one address', () => {
   });
 });
 
-it('waits patienceMs for a leader and includes that time in its error', async () => {
+it('waits patienceMs for a leader, even with a later deadline', async () => {
   context.server(0).behavior = () => new MokvError('NO_LEADER', 'no leader');
   const options = { deadline: Date.now() + 60_000, patienceMs: 300 };
-  const message = 'gave up after 0.3 s: no leader';
+  const message = 'no leader';
   const client = context.client();
   await expect(client.get('k', options)).rejects.toMatchObject({ code: 'NO_LEADER', message });
   const early = client.get('k', { timeoutMs: 300, patienceMs: 60_000 });

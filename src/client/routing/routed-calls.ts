@@ -35,7 +35,6 @@ import {
   failoverLimits,
   isFinalLimit,
   isLessInformative,
-  timeoutError,
 } from './failover-state.ts';
 import { RememberedMembers } from './remembered-members.ts';
 import { Route, redirectTarget, type Step } from './route.ts';
@@ -307,7 +306,7 @@ export abstract class RoutedCalls {
       performance.now() + pauseMs + failoverLimits.passMs >
       Math.min(call.perfDeadline, sinceMs + patienceMs)
     ) {
-      throw timeoutError(failover);
+      throw route.summary();
     }
     this.state.failed(route.summary());
     await this.pause(pauseMs, call.signal);
@@ -320,7 +319,7 @@ export abstract class RoutedCalls {
     const { control, ms, failure } = attempt;
     failover.route.markFailed(control.address);
     if (this.#shouldGiveUp(call, kind, failure)) {
-      if (isLessInformative(attempt, failover)) throw timeoutError(failover);
+      if (isLessInformative(attempt, failover)) throw failover.route.summary();
       const { route } = failover;
       throw control.session ? route.withSafeHint(failure) : route.withEarlierFailures(failure);
     }

@@ -8,12 +8,7 @@ import type { HostPort } from '../../shared/net/host-port.ts';
 import { deadlineOf, withSharedDeadline } from '../connection/call-limits.ts';
 import type { ClientSecurity } from '../connection/credentials.ts';
 import type { CallOptions, RequestOptions } from '../kv-api.ts';
-import {
-  canResume,
-  expiredDeadlineError,
-  idleTimeoutError,
-  timeoutHint,
-} from '../routing/call-errors.ts';
+import { canResume, expiredDeadlineError, timeoutHint } from '../routing/call-errors.ts';
 import type { CallKind } from '../routing/call-kinds.ts';
 import type { PinSource } from '../routing/cluster-succession.ts';
 import { type Attempt, type NamedMethod, RoutedCalls } from '../routing/routed-calls.ts';
@@ -63,7 +58,7 @@ export class ScheduledCalls extends RoutedCalls {
       : undefined;
     this.#sweeper = new Sweeper(scheduler, {
       onTick: () => this.#pipeline?.sweep() ?? false,
-      onOverdue: (call) => this.#giveUp(call, this.#timeoutError(call)),
+      onOverdue: (call) => this.#giveUp(call, this.#timeoutError()),
     });
   }
 
@@ -205,13 +200,13 @@ export class ScheduledCalls extends RoutedCalls {
     this.#flushSoon();
   }
 
-  #timeoutError({ request }: ScheduledCall): MokvError {
+  #timeoutError(): MokvError {
     const stream = this.#pipeline?.stream;
     const failure = stream?.hasResults ? undefined : this.lastFailure;
     // An open stream shows that the leader has since been found, and is merely slow.
     const isOutdated = failure?.code === 'NOT_LEADER' && stream !== undefined;
     return failure !== undefined && canResume(failure) && !isOutdated
-      ? idleTimeoutError(failure, request.options)
+      ? failure
       : new MokvError('DEADLINE_EXCEEDED', 'no response before the deadline', {
           hint: timeoutHint(),
         });

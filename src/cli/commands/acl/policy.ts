@@ -2,7 +2,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { diffLines } from '../../../shared/text/diff-lines.ts';
 import { advice, sh } from '../../../shared/text/hint.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
 import { readDocument } from '../../framework/arguments/read-input.ts';
 import {
@@ -154,7 +154,7 @@ async function validatePolicy(run: Run, file: string): Promise<void> {
  */
 async function setPolicy(run: Run<typeof setFlags>, file: string): Promise<void> {
   const policy = await readPolicyFile(run, file);
-  const outcomes = await withClient(run, async (client, call) => {
+  const outcomes = await withDeadline(run, async (client, call) => {
     const nodes = await readPolicies(run, client, call);
     const { access } = client;
     const wanted = { policy };

@@ -5,7 +5,7 @@ import { unsupportedServerError } from '../../../client/unsupported-server.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { diffLines } from '../../../shared/text/diff-lines.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { isJson, printWarning, writeLines } from '../../framework/output/output.ts';
@@ -42,7 +42,7 @@ export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
   const { from, dryRun = false } = options;
   const usesMajority = from === undefined && !dryRun;
   if (usesMajority) requireConfirmable(run, "using the majority's policy");
-  const { source, steps } = await withClient(run, (client, call) => planSync(run, client, call));
+  const { source, steps } = await withDeadline(run, (client, call) => planSync(run, client, call));
   const preview = differenceLines(steps);
   if (dryRun && !isJson(options.output)) {
     if (!options.quiet) await writeLines(run.stdout, preview);
@@ -55,7 +55,7 @@ export async function syncPolicy(run: Run<typeof syncFlags>): Promise<void> {
     await confirm(run, `Copy the policy from ${source.id} to ${names}?`);
   }
   // Start a new deadline, because the user may have spent a long time at the prompt.
-  const outcomes = await withClient(run, async ({ access }, call) => {
+  const outcomes = await withDeadline(run, async ({ access }, call) => {
     const wanted = { policy: source.has.policy, model: source.has.model };
     const replacedVersion = dryRun
       ? undefined

@@ -9,7 +9,7 @@ import {
 } from '../../../shared/cluster/rotation-steps.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure, wrapError } from '../../../shared/failures.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import { defineCommand } from '../../framework/command-context.ts';
 import { printWarning } from '../../framework/output/output.ts';
@@ -124,7 +124,7 @@ async function findCluster(
   isAlone: boolean,
 ): Promise<Survey | undefined> {
   const survey = await orFailure(
-    withClient(run, (client, call) => surveyMembers(client, call, directory)),
+    withDeadline(run, (client, call) => surveyMembers(client, call, directory)),
   );
   if (survey instanceof MokvError) {
     if (survey.code !== 'UNAVAILABLE') throw survey;

@@ -16,7 +16,7 @@ import type { Risk } from '../../../shared/safety-checks.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { confirm } from '../../framework/arguments/confirm.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { printResult, printWarning } from '../../framework/output/output.ts';
 import { warnOrRefuse } from '../../framework/safety.ts';
 import { callEach, throwFailure } from '../shared/call-nodes.ts';
@@ -62,7 +62,7 @@ export async function rotateCluster(
   const outdated = findOutdated(credentials, step);
   const affected = findOutdated(workingCredentials(credentials), step);
   if (step !== rotation.step) await confirmStep(run, step, affected, survey);
-  await withClient(run, async ({ access }, call) => {
+  await withDeadline(run, async ({ access }, call) => {
     const session = { access, call, survey };
     if (step !== canceled) await completeLastStep(session, directory);
     const certificate = begins ? await distributeAuthority(run, session) : rotation.certificate;

@@ -22,7 +22,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { hasCode, orFailure, wrapError } from '../../../shared/failures.ts';
 import { invariant } from '../../../shared/invariant.ts';
 import { refusal } from '../../../shared/safety-checks.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { printResult } from '../../framework/output/output.ts';
 import { type RotateRun, withDefaultIdentity } from './rotation-options.ts';
 import { awaitProgress, type NodeProgress, type RotationTarget } from './rotation-progress.ts';
@@ -100,7 +100,7 @@ export async function checkSeparateRotation(run: RotateRun, directory: string): 
 
 /** Only a managed node answers. */
 async function readManagedRotation(run: RotateRun, directory: string) {
-  return withClient(await withDefaultIdentity(run, directory), ({ access }, call) =>
+  return withDeadline(await withDefaultIdentity(run, directory), ({ access }, call) =>
     access.getRotation({
       ...call,
       perfDeadline: Math.min(call.perfDeadline, performance.now() + limits.probeMs),
@@ -197,7 +197,7 @@ async function checkNodes(
 ): Promise<NodeProgress[]> {
   const goal = await readGoal(directory, rotation);
   const asRoot = await withDefaultIdentity(run, directory);
-  return withClient(asRoot, ({ cluster }, call) => awaitProgress(cluster, goal, call));
+  return withDeadline(asRoot, ({ cluster }, call) => awaitProgress(cluster, goal, call));
 }
 
 async function readGoal(

@@ -4,7 +4,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { unreachableCodes } from '../../../shared/failures.ts';
 import { jsonText } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { flag, parseTtl, parseWholeNumber } from '../../framework/arguments/flags.ts';
 import { type CommandContext, defineCommand, type Run } from '../../framework/command-context.ts';
 import { ReportedExit } from '../../framework/exit-codes.ts';
@@ -79,7 +79,7 @@ export const command = defineCommand({
 
 async function checkCluster(run: Run<typeof flags>): Promise<void> {
   const format = run.options.format ?? (isJson(run.options.output) ? 'json' : 'text');
-  const view = await withClient(run, fetchClusterView).catch(async (error: unknown) => {
+  const view = await withDeadline(run, fetchClusterView).catch(async (error: unknown) => {
     if (format === 'nagios' && error instanceof MokvError)
       throw await reportNagiosFailure(run, error);
     throw error;

@@ -10,7 +10,7 @@ import type { CallOptions } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { hasCode } from '../../../shared/failures.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import { type LocalRun, type Run, withOptions } from '../../framework/command-context.ts';
 import { printListing, printResult } from '../../framework/output/output.ts';
@@ -107,7 +107,7 @@ export async function testContext(given: Run, name?: string): Promise<void> {
   const run = inContext(given, name);
   const { options } = run;
   const { context: used, production } = await resolveConnection(run.environment, options);
-  const status = await withClient(run, (client, call) =>
+  const status = await withDeadline(run, (client, call) =>
     (options.pin ? statusToPin(client, call) : client.cluster.status(call)).catch(
       (error: unknown) => {
         if (!hasCode(error, 'PERMISSION_DENIED')) throw error;

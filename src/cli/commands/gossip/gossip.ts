@@ -3,7 +3,7 @@ import { advice, sh } from '../../../shared/text/hint.ts';
 import { nearestName } from '../../../shared/text/nearest-name.ts';
 import { formatRtt } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
 import { printListing, printResult, printWarning } from '../../framework/output/output.ts';
@@ -74,7 +74,7 @@ once it is down.`,
 };
 
 async function listPool(run: Run): Promise<void> {
-  const pool = await withClient(run, ({ gossip }, call) => gossip.members(call));
+  const pool = await withDeadline(run, ({ gossip }, call) => gossip.members(call));
   const { nodeId, encrypted } = pool;
   await printListing(run, {
     items: [...pool.members].sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1)),
@@ -86,7 +86,7 @@ async function listPool(run: Run): Promise<void> {
 }
 
 async function joinPool(run: Run, addrs: string[]): Promise<void> {
-  const results = await withClient(run, ({ gossip }, call) => gossip.join(addrs, call));
+  const results = await withDeadline(run, ({ gossip }, call) => gossip.join(addrs, call));
   const failures = results.filter(({ failure }) => failure);
   const joined = results.filter(({ failure }) => !failure).map(({ addr }) => addr);
   const reasons = failures.map(({ addr, failure }) => `${addr}: ${failure}`);
@@ -104,7 +104,7 @@ async function joinPool(run: Run, addrs: string[]): Promise<void> {
 
 async function forceLeave(run: Run<typeof forceLeaveFlags>, name: string): Promise<void> {
   const prune = run.options.prune ?? false;
-  await withClient(run, async ({ gossip, cluster }, call) => {
+  await withDeadline(run, async ({ gossip, cluster }, call) => {
     try {
       await gossip.forceLeave(name, prune, call);
     } catch (error) {
@@ -129,6 +129,6 @@ async function forceLeave(run: Run<typeof forceLeaveFlags>, name: string): Promi
 }
 
 async function printRtt(run: Run, a: string, b = ''): Promise<void> {
-  const rttMs = await withClient(run, ({ gossip }, call) => gossip.rttMs(b, a, call));
+  const rttMs = await withDeadline(run, ({ gossip }, call) => gossip.rttMs(b, a, call));
   await printResult(run, { text: formatRtt(rttMs), record: { rtt_ms: rttMs } });
 }

@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import { readDocument } from '../../framework/arguments/read-input.ts';
 import {
@@ -98,7 +98,7 @@ async function changeKey(run: Run, operation: Operation, key: Uint8Array): Promi
 }
 
 function callMembers(run: Run, operation: Outcome['operation'], key: Uint8Array): Promise<Outcome> {
-  return withClient(run, async (client, call) => {
+  return withDeadline(run, async (client, call) => {
     const { gossip } = client;
     if (operation === 'use' || operation === 'remove')
       rejectPartialChange(operation, key, await gossip.keys('list', new Uint8Array(), call));

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { mokv } from '../../../api/gen/messages.js';
 import { hasCode } from '../../../shared/failures.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
 import { readValue } from '../../framework/arguments/read-input.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
@@ -69,7 +69,7 @@ export const queryCommand = defineCommand({
 
 /** Prints each event as it arrives. Without --follow, exits successfully when --timeout elapses. */
 async function followEvents(run: Run<typeof eventsFlags>): Promise<void> {
-  await withClient(run, async ({ gossip }, { perfDeadline, signal }) => {
+  await withDeadline(run, async ({ gossip }, { perfDeadline, signal }) => {
     const until = run.options.follow ? Number.POSITIVE_INFINITY : perfDeadline;
     try {
       for await (const event of gossip.events({ perfDeadline: until, signal })) {
@@ -84,14 +84,14 @@ async function followEvents(run: Run<typeof eventsFlags>): Promise<void> {
 
 async function sendEvent(run: Run, name: string, given?: string): Promise<void> {
   const payload = await readPayload(run, given);
-  await withClient(run, ({ gossip }, call) => gossip.sendEvent(name, payload, call));
+  await withDeadline(run, ({ gossip }, call) => gossip.sendEvent(name, payload, call));
   await printResult(run, { text: 'OK', record: { name, bytes: payload.length } });
 }
 
 /** Prints each response as it arrives. */
 async function queryPool(run: Run, query: string, given?: string): Promise<void> {
   const payload = await readPayload(run, given);
-  await withClient(run, async ({ gossip }, call) => {
+  await withDeadline(run, async ({ gossip }, call) => {
     for await (const response of gossip.query(query, payload, call)) {
       const { name, type } = response;
       const isResponse = type === 'response';

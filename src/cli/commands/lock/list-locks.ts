@@ -1,6 +1,5 @@
-import type { CallLimits } from '../../../client/connection/call-limits.ts';
 import { underPrefix } from '../../../client/keys/key-range.ts';
-import type { LeaseInfo } from '../../../client/kv-api.ts';
+import type { CallOptions, LeaseInfo } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import { LockTimes } from '../../../client/locks/lock-times.ts';
 import { parseLockName, type QueueEntry, readLocks } from '../../../client/locks/read-locks.ts';
@@ -69,11 +68,10 @@ export async function listLocks(run: Run, prefix: string): Promise<void> {
 }
 
 /** Asks the leader if it is reachable, because no other node knows where leases are renewed from. */
-async function readLeases(client: KvClient, call: CallLimits): Promise<readonly LeaseInfo[]> {
+async function readLeases(client: KvClient, call: CallOptions): Promise<readonly LeaseInfo[]> {
   const leader = (await client.getServers(call)).find(({ isLeader }) => isLeader);
   const at = leader && parseHostPort(leader.address);
-  const perfDeadline = Math.min(call.perfDeadline, performance.now() + limits.leaderMs);
-  const atLeader = { ...call, at, perfDeadline };
+  const atLeader = { ...call, at, timeoutMs: limits.leaderMs };
   return (await client.leases(atLeader).catch(ignoreMokvError)) ?? client.leases(call);
 }
 

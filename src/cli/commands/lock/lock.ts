@@ -1,6 +1,5 @@
 import { InvalidArgumentError } from 'commander';
-import type { CallLimits } from '../../../client/connection/call-limits.ts';
-import type { Item } from '../../../client/kv-api.ts';
+import type { CallOptions, Item } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
 import type { LockKey } from '../../../client/locks/lock.ts';
 import { isLockHeld, rejectStrayKey, strayKeyHint } from '../../../client/locks/lock-errors.ts';
@@ -112,7 +111,7 @@ async function runUnderLock(run: Run<typeof flags>, name: string, words: string[
 async function acquire(
   run: Run<typeof flags>,
   client: KvClient,
-  call: CallLimits,
+  call: CallOptions,
   name: string,
 ): Promise<LockKey> {
   const { LockKey } = await import('../../../client/locks/lock.ts');

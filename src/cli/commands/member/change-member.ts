@@ -8,7 +8,7 @@ import { advice, sh } from '../../../shared/text/hint.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import type { Run } from '../../framework/command-context.ts';
 import { printNote, printResult, printWarning, writeRaw } from '../../framework/output/output.ts';
@@ -33,7 +33,7 @@ export async function addMember(
   const { nonVoter = false, dryRun } = run.options;
   const record = { id, addr, voter: !nonVoter };
   if (dryRun) return previewAddition(run, record);
-  await withClient(run, ({ cluster }, call) =>
+  await withDeadline(run, ({ cluster }, call) =>
     addWithProgress(run, cluster, { id, addr, nonVoter }, call),
   );
   await printResult(run, { text: 'OK', record });
@@ -65,7 +65,7 @@ async function addWithProgress(
 
 export async function promoteMember(run: Run<typeof dryRunFlag>, id: string): Promise<void> {
   if (run.options.dryRun) return previewAddition(run, { id, voter: true });
-  await withClient(run, (client, call) => client.cluster.promoteMember(id, call));
+  await withDeadline(run, (client, call) => client.cluster.promoteMember(id, call));
   await printResult(run, { text: 'OK', record: { id, voter: true } });
 }
 
@@ -74,7 +74,7 @@ export async function demoteMember(run: Run<typeof dryRunFlag>, id: string): Pro
     const preview = await previewRemoval(run, id, 'demoting');
     return printPreview(run, preview, { id, voter: false });
   }
-  await withClient(run, (client, call) => client.cluster.demoteMember(id, call));
+  await withDeadline(run, (client, call) => client.cluster.demoteMember(id, call));
   await printResult(run, { text: 'OK', record: { id, voter: false } });
 }
 
@@ -89,7 +89,7 @@ export async function removeMember(run: Run<typeof removeFlags>, id: string): Pr
     await confirm(run, `${preview.text}. Remove 1 member?`);
   }
   // Start a new deadline, because the user may have spent a long time at the prompt.
-  const before = await withClient(run, ({ cluster }, call) =>
+  const before = await withDeadline(run, ({ cluster }, call) =>
     removeAndWarn(run, cluster, id, call),
   );
   if (options.yes) await warnOfLostSettings(run, before, id);
@@ -146,7 +146,7 @@ export async function replaceMember(
     if (options.dryRun) return printPreview(run, preview, record);
     await confirm(run, `Add ${id} at ${addr}, then remove ${old}?`);
   }
-  await withClient(run, async (client, call) => {
+  await withDeadline(run, async (client, call) => {
     await addWithProgress(run, client.cluster, { id, addr, nonVoter: false }, call);
     const before = await removeAndWarn(run, client.cluster, old, call);
     await warnOfLostSettings(run, before, old);
@@ -155,7 +155,7 @@ export async function replaceMember(
 }
 
 async function advertisedAddress(run: Run, id: string): Promise<string> {
-  const { members } = await withClient(run, ({ cluster }, call) => cluster.members(call));
+  const { members } = await withDeadline(run, ({ cluster }, call) => cluster.members(call));
   const advertised = members.find((member) => member.id === id)?.addr;
   if (advertised != null) return advertised;
   throw new MokvError('NOT_FOUND', `node ${quoted(id)} not found in the gossip pool`, {

@@ -1,7 +1,7 @@
 import { fetchClusterView } from '../../../client/administration/fetch-cluster-view.ts';
 import { assess } from '../../../client/health/assess.ts';
 import { quorumRecord } from '../../../client/health/quorum.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { argument } from '../../framework/arguments/flags.ts';
 import { defineCommand, type GroupDeclaration, type Run } from '../../framework/command-context.ts';
 import { listFormats, printListing } from '../../framework/output/output.ts';
@@ -116,7 +116,7 @@ export const command: GroupDeclaration = {
 };
 
 async function listMembers(run: Run): Promise<void> {
-  const assessment = assess(await withClient(run, fetchClusterView));
+  const assessment = assess(await withDeadline(run, fetchClusterView));
   await printListing(run, {
     items: assessment.members,
     columns: memberColumns,

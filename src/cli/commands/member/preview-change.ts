@@ -8,7 +8,7 @@ import { oldestReleaseFor } from '../../../shared/cluster/version-hold.ts';
 import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../framework/command-context.ts';
 import { printResult, printWarning } from '../../framework/output/output.ts';
 import { requireMember } from '../shared/call-nodes.ts';
@@ -18,7 +18,7 @@ export async function previewAddition(
   run: Run,
   record: { readonly id: string; readonly addr?: string; readonly voter: boolean },
 ): Promise<void> {
-  const status = await withClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
+  const status = await withDeadline(run, ({ cluster }, call) => cluster.leaderStatus(call));
   const { id, addr, voter } = record;
   const { servers } = status;
   // A promotion has no address and requires the server to be a member already.
@@ -34,7 +34,7 @@ export async function previewAddition(
 
 /** Previews removing or demoting a server, using the leader's count of the other healthy voters. */
 export function previewRemoval(run: Run, id: string, verb: RemovalVerb): Promise<ChangePreview> {
-  return withClient(run, async ({ cluster }, call) => {
+  return withDeadline(run, async ({ cluster }, call) => {
     const status = await cluster.leaderStatus(call);
     const server = requireMember(id, status.servers);
     const { healthy } = await cluster.okToStop([id], call);
@@ -113,7 +113,7 @@ export async function warnOfRaise(
   id: string,
 ): Promise<void> {
   if (status === undefined || !canRaiseVersion(status)) return;
-  const leader = await withClient(run, ({ cluster }, call) => cluster.leaderStatus(call)).catch(
+  const leader = await withDeadline(run, ({ cluster }, call) => cluster.leaderStatus(call)).catch(
     ignoreMokvError,
   );
   if ((leader ?? status).versionHold?.members?.some((holder) => holder !== id)) return;

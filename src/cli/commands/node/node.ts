@@ -9,7 +9,7 @@ import { okToStop } from '../../../shared/cluster/member-state.ts';
 import { ignoreMokvError, MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { sh } from '../../../shared/text/hint.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { argument, flag } from '../../framework/arguments/flags.ts';
 import {
   defineCommand,
@@ -110,7 +110,7 @@ export const command: GroupDeclaration = {
 
 /** Throws UNHEALTHY, with the voter counts, if stopping these nodes would lose quorum. */
 async function checkStop(run: Run, ids: readonly string[]): Promise<void> {
-  const [assessment, atLeader] = await withClient(run, (client, call) =>
+  const [assessment, atLeader] = await withDeadline(run, (client, call) =>
     Promise.all([
       fetchClusterView(client, call).then(assess),
       orFailure(client.cluster.okToStop(ids, call)),

@@ -6,7 +6,7 @@ import type { KvClient } from '../../../client/kv-client.ts';
 import { MokvError } from '../../../shared/errors.ts';
 import { orFailure, wrapError } from '../../../shared/failures.ts';
 import { type HostPort, parseEndpoint } from '../../../shared/net/host-port.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { flag, type OptionsOf } from '../../framework/arguments/flags.ts';
 import type { LocalRun, Run } from '../../framework/command-context.ts';
 import { isJson, printJsonList, writeLines } from '../../framework/output/output.ts';
@@ -44,7 +44,7 @@ export function callNode<Result>(
   id: string | undefined,
   request: (client: KvClient, call: NodeCallOptions) => Promise<Result>,
 ): Promise<Result> {
-  return withClient(run, async (client, call) => {
+  return withDeadline(run, async (client, call) => {
     const node = id === undefined ? undefined : await resolveNode(client.cluster, id, call);
     return request(client, { ...call, at: node?.at });
   });
@@ -54,7 +54,7 @@ export function callEveryNode<Result>(
   run: Run,
   request: NodeRequest<Result>,
 ): Promise<NodeOutcome<Result>[]> {
-  return withClient(run, async (client, call) =>
+  return withDeadline(run, async (client, call) =>
     callEach(await listNodes(client.cluster, call), ({ at }) => request(client, { ...call, at })),
   );
 }
@@ -74,7 +74,7 @@ export async function actOnNodes(
       hint: 'specify either a node or --all',
     });
   }
-  const outcome = await withClient(run, async (client, call) => {
+  const outcome = await withDeadline(run, async (client, call) => {
     const { cluster } = client;
     const node = await (id === undefined
       ? onlyNode(cluster, call)

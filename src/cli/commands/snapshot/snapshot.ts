@@ -13,7 +13,7 @@ import { count, formatBytes, listSome } from '../../../shared/text/quantity.ts';
 import { unixTimeMs } from '../../../shared/time/unix-time.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { confirm, confirmFlags, requireConfirmable } from '../../framework/arguments/confirm.ts';
-import { withClient, withTransferClient } from '../../framework/arguments/connection-options.ts';
+import { withClient } from '../../framework/arguments/connection-options.ts';
 import { argument, flag, type OptionsOf } from '../../framework/arguments/flags.ts';
 import { withSpooledInput } from '../../framework/arguments/read-input.ts';
 import {
@@ -146,7 +146,7 @@ async function dismissStoppedBackups(run: Run): Promise<void> {
 
 function saveSnapshot(run: Run<typeof replaceFileFlag>, file: string): Promise<void> {
   return saveParts(run, file, (consume, canRestart) =>
-    withTransferClient(run, ({ cluster }, call) => {
+    withClient(run, ({ cluster }, call) => {
       if (!canRestart) return consume(cluster.saveSnapshot(call));
       return runWithRestarts((started) => consume(tapParts(cluster.saveSnapshot(call), started)));
     }),
@@ -210,7 +210,7 @@ async function restoreSnapshot(run: Run<typeof restoreFlags>, file: string): Pro
 }
 
 function fetchStatus(run: Run) {
-  return withTransferClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
+  return withClient(run, ({ cluster }, call) => cluster.leaderStatus(call));
 }
 
 async function confirmRestore(
@@ -252,7 +252,7 @@ async function restore(
     }
   }
   const snapshot = { read, digest: contents.digest, size: contents.size };
-  const response = await withTransferClient(run, ({ cluster }, call) =>
+  const response = await withClient(run, ({ cluster }, call) =>
     cluster.restoreSnapshot(snapshot, { ...call, ...settings }),
   ).finally(() => progress.end());
   const { revision, keys, keysBefore, revoked } = response;

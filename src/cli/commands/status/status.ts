@@ -29,7 +29,7 @@ import {
 } from '../../../shared/text/quantity.ts';
 import { buildText } from '../../../shared/version.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { fieldLines, printResult } from '../../framework/output/output.ts';
 import type { SchemaParts } from '../../framework/output/schema-parts.ts';
@@ -44,7 +44,7 @@ export const command = defineCommand({
 });
 
 async function printStatus(run: Run): Promise<void> {
-  const view = await withClient(run, fetchClusterView);
+  const view = await withDeadline(run, fetchClusterView);
   const assessment = assess(view);
   await printResult(run, {
     text: formatStatus(view.first, assessment),

@@ -1,5 +1,5 @@
 import { MokvError } from '../../../shared/errors.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import { flag } from '../../framework/arguments/flags.ts';
 import { defineCommand, type Run } from '../../framework/command-context.ts';
 import { printResult, printWarning } from '../../framework/output/output.ts';
@@ -85,7 +85,7 @@ async function switchTokens(
   if (names && overridden.length === outcomes.length)
     throw new MokvError('CONDITION_FAILED', conflict, { hint: `${fix}, then retry` });
 
-  const { warnings } = await withClient(run, ({ access }, call) =>
+  const { warnings } = await withDeadline(run, ({ access }, call) =>
     access.setTokenAuth(change, call),
   );
   const unchecked = failuresOf(outcomes);

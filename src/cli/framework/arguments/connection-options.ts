@@ -47,9 +47,9 @@ export function addConnectionFlags(
     .option('--server-name <name>', 'name to expect in the server certificate')
     .option('--insecure', 'disable TLS, for nodes that run with --insecure')
     .addOption(
-      connection === 'transfer'
-        ? durationOption('--timeout', 'idle timeout', timeout ?? '30s')
-        : durationOption('--timeout', 'timeout for the whole command', timeout ?? '5s'),
+      timeout === undefined || connection === 'transfer'
+        ? durationOption('--timeout', 'idle timeout', timeout ?? (connection ? '30s' : '5s'))
+        : durationOption('--timeout', 'timeout for the whole command', timeout),
     )
     .option(`${short('-v')}--verbose`, 'log each request and its result to stderr');
 }
@@ -58,23 +58,24 @@ type NoteOptions = Partial<OptionsOf<typeof noteFlag>>;
 
 /**
  * Runs `use` with a client for the cluster selected by the options. Closes the client afterwards unless it belongs to
- * the REPL's pool.
+ * the REPL's pool. --timeout limits each wait for a response, so a job may have any size. A loop over calls must
+ * therefore stop at an outage, or it would wait once for every call.
  */
 export function withClient<Result>(
+  run: Run<NoteOptions>,
+  use: (client: KvClient, call: CallOptions) => Promise<Result>,
+): Promise<Result> {
+  const call = { patienceMs: run.options.timeout, signal: run.signal, note: run.options.note };
+  return withOpenClient(run, (client) => use(client, call));
+}
+
+/** Like withClient, but all calls share one deadline. For commands that poll, or that go on without a silent node. */
+export function withDeadline<Result>(
   run: Run<NoteOptions>,
   use: (client: KvClient, call: CallLimits) => Promise<Result>,
 ): Promise<Result> {
   const { timeout, note } = run.options;
   const call = { perfDeadline: performance.now() + timeout, signal: run.signal, note };
-  return withOpenClient(run, (client) => use(client, call));
-}
-
-/** Like withClient, but treats --timeout as an idle timeout, so a large transfer may take longer. */
-export function withTransferClient<Result>(
-  run: Run<NoteOptions>,
-  use: (client: KvClient, call: CallOptions) => Promise<Result>,
-): Promise<Result> {
-  const call = { patienceMs: run.options.timeout, signal: run.signal, note: run.options.note };
   return withOpenClient(run, (client) => use(client, call));
 }
 

@@ -5,7 +5,7 @@ import { MokvError } from '../../../shared/errors.ts';
 import { parseEndpoint } from '../../../shared/net/host-port.ts';
 import { escapeLine } from '../../../terminal/escape-control.ts';
 import { folderLabel } from '../../../terminal/folder-label.ts';
-import { withClient } from '../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../framework/arguments/connection-options.ts';
 import type { Session } from '../session/session.ts';
 
 const limits = { pollMs: 2000, statusMs: 1500, endpointMs: 600 } as const;
@@ -139,7 +139,7 @@ export class ConnectionMonitor {
     const options = { timeout: limits.statusMs };
     const run = { ...this.#session.context, signal: this.#closed.signal, options };
     try {
-      const status = await withClient(run, (client, call) =>
+      const status = await withDeadline(run, (client, call) =>
         this.#fetchStatus(client.cluster, call),
       );
       return toConnectionStatus(status);

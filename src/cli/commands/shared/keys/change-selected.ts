@@ -9,7 +9,7 @@ import { count } from '../../../../shared/text/quantity.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
 import { type PartialOptions, reportPartialRead } from '../../../advice/restricted-reads.ts';
 import { type ConfirmOptions, confirm } from '../../../framework/arguments/confirm.ts';
-import { withTransferClient } from '../../../framework/arguments/connection-options.ts';
+import { withClient } from '../../../framework/arguments/connection-options.ts';
 import {
   describeSelection,
   type Selection,
@@ -37,7 +37,7 @@ export async function changeSelected(
 ): Promise<{ readonly changed: number; readonly revision: number }> {
   const onRestricted = () =>
     reportPartialRead(run, watchedRange(selection), `others would not be ${done}`);
-  const { keys, ...listed } = await withTransferClient(run, (client, call) =>
+  const { keys, ...listed } = await withClient(run, (client, call) =>
     selectedKeys(client, selection, { ...call, onRestricted }),
   );
   const total = keys.length;
@@ -47,7 +47,7 @@ export async function changeSelected(
   await confirm(run, buildPrompt(which));
   const progress = createProgress(run, { label: done, unit: 'keys', total });
   try {
-    await withTransferClient(run, async (client, call) => {
+    await withClient(run, async (client, call) => {
       const write = total > limits.shortTxnListMax ? await inChangeset(client, call) : call;
       for (let start = 0; start < total; start += limits.shortTxnListMax) {
         const success = keys.slice(start, start + limits.shortTxnListMax).map(buildOperation);

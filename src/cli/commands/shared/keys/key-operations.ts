@@ -7,8 +7,7 @@ import type {
   ReadOptions,
 } from '../../../../client/kv-api.ts';
 import type { KvClient } from '../../../../client/kv-client.ts';
-import { MokvError } from '../../../../shared/errors.ts';
-import { orFailure } from '../../../../shared/failures.ts';
+import { ignoreUnlessOutage } from '../../../../client/routing/call-errors.ts';
 import type { Risk } from '../../../../shared/safety-checks.ts';
 import { advice, sh } from '../../../../shared/text/hint.ts';
 import { quoted } from '../../../../shared/text/quoted.ts';
@@ -133,6 +132,6 @@ async function findsNothing(
   call: CallOptions,
 ): Promise<boolean> {
   const range = 'range' in operation ? operation.range : singleKeyRange(operation.key);
-  const result = await orFailure(client.deleteRange(range, { ...call, dryRun: true }));
-  return !(result instanceof MokvError) && result.deleted === 0;
+  const dryRun = { ...call, dryRun: true };
+  return (await client.deleteRange(range, dryRun).catch(ignoreUnlessOutage))?.deleted === 0;
 }

@@ -54,6 +54,7 @@ export async function* listEntries(
   const read = {
     consistency,
     maxLagMs,
+    patienceMs: request.patienceMs,
     signal,
     revision,
     kept,
@@ -64,11 +65,7 @@ export async function* listEntries(
   const options = { ...read, ...matching, limit, reverse, delimiter, keysOnly, authors };
   try {
     await checkAfter(client, request);
-    const timeoutMs = remainingMs(request);
-    for await (const entry of client.rangeAll(buildRange(prefix, request), {
-      ...options,
-      timeoutMs,
-    })) {
+    for await (const entry of client.rangeAll(buildRange(prefix, request), options)) {
       if (entry.type === 'group') yield entry;
       else {
         const { type, key, rawKey, value } = entry;
@@ -87,24 +84,19 @@ export async function* listEntries(
   yield* filterAllKeys(client, prefix, request);
 }
 
-/** Converts the command's deadline to a timeout, which excludes the time spent waiting for the output to be read. */
-function remainingMs({ perfDeadline }: ListRequest): number | undefined {
-  return perfDeadline && Math.max(Math.ceil(perfDeadline - performance.now()), 1);
-}
-
 /**
  * Rejects an --after value that is a non-UTF-8 key printed with replacement characters. It sorts differently from the
  * real key, so paging from it would skip or repeat keys.
  */
 async function checkAfter(
   client: KvClient,
-  { after = '', consistency, perfDeadline, signal }: ListRequest,
+  { after = '', consistency, patienceMs, signal }: ListRequest,
 ): Promise<void> {
   if (!mayBeInexact(after)) return;
   const prefix = after.slice(0, after.indexOf('\ufffd'));
   for await (const entry of client.rangeAll(
     { prefix },
-    { keysOnly: true, consistency, perfDeadline, signal },
+    { keysOnly: true, consistency, patienceMs, signal },
   )) {
     if (entry.type === 'group' || !entry.rawKey || !entry.key.startsWith(after)) continue;
     throw new MokvError(
@@ -143,11 +135,11 @@ async function* filterAllKeys(
   prefix: string,
   request: ListRequest,
 ): AsyncGenerator<ListedEntry, void, void> {
-  const { after, limit = Number.POSITIVE_INFINITY, consistency, signal } = request;
+  const { after, limit = Number.POSITIVE_INFINITY, consistency, patienceMs, signal } = request;
   const first = Buffer.from(prefix);
   const bound = after === undefined ? undefined : Buffer.from(after);
   let remaining = limit;
-  for await (const item of client.list({ consistency, timeoutMs: remainingMs(request), signal })) {
+  for await (const item of client.list({ consistency, patienceMs, signal })) {
     if (item.key === '') throw keysUnavailableError();
     const key = Buffer.from(item.key);
     const isUnder = key.subarray(0, first.length).equals(first);

@@ -1,6 +1,6 @@
 import type { Reporter, TreeContext } from '../../../../trees/context.ts';
 import { type PartialOptions, reportPartialRead } from '../../../advice/restricted-reads.ts';
-import { withTransferClient } from '../../../framework/arguments/connection-options.ts';
+import { withClient } from '../../../framework/arguments/connection-options.ts';
 import type { LocalRun, Run } from '../../../framework/command-context.ts';
 import { printWarning } from '../../../framework/output/output.ts';
 import { createProgress } from '../../../framework/output/progress.ts';
@@ -10,9 +10,7 @@ export function withTreeContext<Result>(
   run: Run<PartialOptions>,
   use: (context: TreeContext) => Promise<Result>,
 ): Promise<Result> {
-  return withTransferClient(run, (client, call) =>
-    use({ client, call, reporter: reporterOf(run) }),
-  );
+  return withClient(run, (client, call) => use({ client, call, reporter: reporterOf(run) }));
 }
 
 export function reporterOf(run: LocalRun<PartialOptions>): Reporter {

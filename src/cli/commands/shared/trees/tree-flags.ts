@@ -5,7 +5,7 @@ import { quoted } from '../../../../shared/text/quoted.ts';
 import type { Tree } from '../../../../trees/plan/plan-copy.ts';
 import type { Patterns } from '../../../../trees/plan/select-keys.ts';
 import { treePrefix } from '../../../../trees/tree-prefix.ts';
-import { withTransferClient } from '../../../framework/arguments/connection-options.ts';
+import { withClient } from '../../../framework/arguments/connection-options.ts';
 import { flag, type OptionsOf, repeatable } from '../../../framework/arguments/flags.ts';
 import { parsePrefixSelection } from '../../../framework/arguments/key-selection.ts';
 import { hasFlag, type Words } from '../../../framework/arguments/split-words.ts';
@@ -119,7 +119,7 @@ export async function isSameCluster(first: Run, second: Run): Promise<boolean> {
 }
 
 function fetchClusterId(run: Run): Promise<string | undefined> {
-  return withTransferClient(run, async (client, call) => {
+  return withClient(run, async (client, call) => {
     await client.getServers(call);
     return client.clusterId;
   });

@@ -16,7 +16,7 @@ import { parseCertificates } from '../../../../shared/formats/pem.ts';
 import { invariant } from '../../../../shared/invariant.ts';
 import { sh } from '../../../../shared/text/hint.ts';
 import { rejectSecret } from '../../../../shared/text/secret-text.ts';
-import { withClient } from '../../../framework/arguments/connection-options.ts';
+import { withDeadline } from '../../../framework/arguments/connection-options.ts';
 import { parseTtl } from '../../../framework/arguments/flags.ts';
 import type { Run } from '../../../framework/command-context.ts';
 import { isJson, printResult, write } from '../../../framework/output/output.ts';
@@ -73,7 +73,7 @@ export async function issueFile(
   change: SubjectChange,
 ): Promise<Issued> {
   await checkOutputPath(run, out);
-  return withClient(run, async (client, call) => {
+  return withDeadline(run, async (client, call) => {
     const plan = await planFile(run, client, call);
     const { connection } = plan;
     const issue = { client, call, change, options: run.options };
