@@ -29,3 +29,14 @@ it.each(['get a b', 'get none a b'])(
     expect(round).toBeGreaterThan(1);
   },
 );
+
+it('reads many keys in shared requests, and still at one revision', async () => {
+  const keys = Array.from({ length: 100 }, (_, at) => `k${at}`);
+  cluster.setKeys(Object.fromEntries(keys.map((key) => [key, 'old'])));
+  cluster.beforeEachCall(() => {
+    if (cluster.calls.length === 2) cluster.setKeys({ k90: 'new', later: 'new' });
+  });
+  const { exit, stdout } = await cluster.run(['get', ...keys, 'later']);
+  expect([exit, stdout]).toEqual([3, keys.map((key) => `${key}\told\n`).join('')]);
+  expect(cluster.calls.length).toBeLessThan(20);
+});

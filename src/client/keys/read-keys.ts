@@ -30,7 +30,15 @@ export async function readKeys(
   if (first === undefined && revision === 0) return keys.map(() => undefined);
   const items: (ItemRead | undefined)[] = first ? [first] : [];
   const rest = keys.slice(items.length);
-  for await (const item of findEach(client, rest, { ...read, revision })) items.push(item);
+  // Reads of the latest version share requests, so with many keys, only changed and missing ones use the revision.
+  const isMany = rest.length > limits.concurrentReads && read.revision === undefined;
+  const find = async (key: string): Promise<ItemRead | undefined> => {
+    const latest = isMany && read.consistency !== 'stale' && (await client.find(key, read));
+    return latest && latest.modRevision <= revision
+      ? latest
+      : client.find(key, { ...read, revision });
+  };
+  for await (const item of findEach({ find }, rest, read)) items.push(item);
   return items;
 }
 
@@ -59,7 +67,7 @@ export async function readKeysAt(
 
 /** Reads keys in concurrent batches. Yields undefined for missing keys. */
 export async function* findEach(
-  client: KvClient,
+  client: Pick<KvClient, 'find'>,
   keys: readonly string[],
   read: ReadOptions,
   concurrency: number = limits.concurrentReads,

@@ -1,10 +1,12 @@
 import { inChangeset } from '../../../client/keys/changeset.ts';
 import { singleKeyRange } from '../../../client/keys/key-range.ts';
-import type { CallOptions, DeleteResult } from '../../../client/kv-api.ts';
+import type { CallOptions, Compare, DeleteResult, Transaction } from '../../../client/kv-api.ts';
 import type { KvClient } from '../../../client/kv-client.ts';
+import { ignoreUnlessOutage } from '../../../client/routing/call-errors.ts';
 import { hintOf, MokvError } from '../../../shared/errors.ts';
 import { orFailure } from '../../../shared/failures.ts';
 import { checkKey } from '../../../shared/keys/check-key.ts';
+import { limits as sizes } from '../../../shared/keys/size-limits.ts';
 import { sh } from '../../../shared/text/hint.ts';
 import { count } from '../../../shared/text/quantity.ts';
 import { quoted } from '../../../shared/text/quoted.ts';
@@ -29,6 +31,11 @@ import type { KeyOperation } from '../../framework/traits.ts';
 import { withDoneCount } from '../shared/keys/change-selected.ts';
 import { checkDeletes, ifExistsFlag, runDelete } from '../shared/keys/key-operations.ts';
 
+const limits = {
+  /** Up to this many keys are deleted in a revision each. More are deleted in transactions. */
+  singlesMax: 16,
+} as const;
+
 export const deleteKeysFlags = [
   ifRevFlag,
   flag('--must-exist', 'fail when there is nothing to delete').conflicts('ifExists'),
@@ -43,6 +50,7 @@ interface Deletions {
   readonly revision: number;
 }
 
+type Deletion = Omit<DeleteResult, 'previous'>;
 type DeleteRun = Run<typeof deleteKeysFlags>;
 type Delete = Extract<KeyOperation, { readonly type: 'delete' }>;
 
@@ -60,7 +68,7 @@ export function toOperations({ options }: DeleteRun, keys: readonly string[]): D
   return keys.map((key) => ({ type: 'delete', key: checkKey(key), condition, requestId }));
 }
 
-/** Deletes the given keys sequentially and reports how many existed. */
+/** Deletes the given keys in order, up to the first error, and reports how many existed. */
 export async function deleteKeys(run: DeleteRun, keys: readonly string[]): Promise<void> {
   const { options } = run;
   // Deduplicate the keys, except with --must-exist, where deleting a key twice fails.
@@ -98,14 +106,18 @@ async function deleteAll(
   operations: readonly Delete[],
   call: CallOptions,
 ): Promise<Deletions> {
-  const { dryRun, mustExist } = run.options;
+  const { dryRun, mustExist, ifExists } = run.options;
   const [first] = operations;
   if (first && operations.length === 1 && !dryRun && !mustExist) {
     const { deleted, revision } = await runDelete(run, client, first, call);
     return { deleted: Number(deleted), absent: deleted ? [] : [first.key], revision };
   }
   // With --must-exist, any missing key is an error.
-  if (!mustExist) await checkDeletes(run, client, operations, call);
+  for (const group of mustExist || ifExists ? [] : groupsOf(operations)) {
+    // Only a missing key needs the check, which costs a request per key.
+    const found = !dryRun && (await transact(client, group, { compares: group.map(exists) }, call));
+    if (!found) await checkDeletes(run, client, group, call);
+  }
   const isGroup = operations.length > 1 && !dryRun;
   return deleteEach(run, client, operations, isGroup ? await inChangeset(client, call) : call);
 }
@@ -121,10 +133,7 @@ async function deleteEach(
   let deleted = 0;
   let revision = 0;
   try {
-    for (const { type, key, ...write } of operations) {
-      const result = options.dryRun
-        ? await previewDelete(client, key, call, options.ifRev)
-        : await client.delete(key, { ...write, ...call });
+    for await (const [key, result] of deleteInOrder(run, client, operations, call)) {
       if (options.mustExist && !result.deleted) {
         const hint = await folderHint(run, client, call, { keys: [key], suggest });
         throw keysNotFound(run, 'delete', [key], hint);
@@ -144,12 +153,57 @@ async function deleteEach(
   return { deleted, absent, revision };
 }
 
+async function* deleteInOrder(
+  { options: { dryRun, mustExist, ifRev } }: DeleteRun,
+  client: KvClient,
+  operations: readonly Delete[],
+  call: CallOptions,
+): AsyncGenerator<readonly [key: string, Deletion], void, void> {
+  for (const group of groupsOf(operations)) {
+    const results = await (dryRun
+      ? Promise.all(group.map(({ key }) => previewDelete(client, key, call, ifRev)))
+      : transact(
+          client,
+          group,
+          { compares: mustExist ? group.map(exists) : [], success: group },
+          call,
+        ));
+    // A failed transaction has changed nothing, so single deletes find the key at fault and stop there.
+    for (const [at, { type, key, ...write }] of group.entries())
+      yield [key, results?.[at] ?? (await client.delete(key, { ...write, ...call }))];
+  }
+}
+
+function* groupsOf(operations: readonly Delete[]): Generator<readonly Delete[]> {
+  for (let start = 0; start < operations.length; start += sizes.shortTxnListMax)
+    yield operations.slice(start, start + sizes.shortTxnListMax);
+}
+
+function exists({ key }: Delete): Compare {
+  return { key, relation: 'greater', target: { type: 'version', number: 0 } };
+}
+
+/** Resolves with undefined, and changes nothing, if the keys must be handled one by one. */
+async function transact(
+  client: KvClient,
+  group: readonly Delete[],
+  transaction: Partial<Transaction>,
+  call: CallOptions,
+): Promise<Deletion[] | undefined> {
+  const hasRepeats = new Set(group.map(({ key }) => key)).size < group.length;
+  if (group.length <= limits.singlesMax || hasRepeats) return undefined;
+  const result = await client.txn(transaction, call).catch(ignoreUnlessOutage);
+  if (!result?.succeeded) return undefined;
+  const { revision, results } = result;
+  return results.map((one) => ({ revision, deleted: one.type === 'delete' && one.deleted }));
+}
+
 async function previewDelete(
   client: KvClient,
   key: string,
   call: CallOptions,
   ifRev: number | undefined,
-): Promise<Omit<DeleteResult, 'previous'>> {
+): Promise<Deletion> {
   const dryRun = { ...call, dryRun: true };
   const { deleted, revision } = await client.deleteRange(singleKeyRange(key), dryRun);
   if (ifRev !== undefined && (await client.find(key, call))?.modRevision !== ifRev) {
