@@ -240,6 +240,7 @@ const methods = {
       ...contactChecks,
       fromRevision: isWholeNumber,
       previous: isBoolean,
+      keysOnly: isBoolean,
       onRestricted: isFunction,
     },
     filterOptions,

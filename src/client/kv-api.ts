@@ -367,6 +367,8 @@ export interface HistoryOptions extends CallOptions, ContactListeners, Restricti
   readonly fromRevision?: number | undefined;
   /** Includes the previous item in each event, if available. */
   readonly previous?: boolean | undefined;
+  /** @internal Omits the values of recent changes. */
+  readonly keysOnly?: boolean | undefined;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { HistoryMessage, Item, LeasedSpans } from '../kv-api.ts';
-import { acquisitionOf } from './lock-times.ts';
+import { findAcquisitions } from './lock-times.ts';
 
 const authorAt = (revision: number) => ({ user: 'app', note: '', timeMs: revision * 1000 });
 
@@ -76,6 +76,18 @@ it.each([
     [start(waited), left(6, 30)],
     { atMs: 30_000, isExact: true },
   ],
+  [
+    'at once, after an earlier turn',
+    item(10),
+    [start(), left(5, 8), joined(10)],
+    { atMs: 10_000, isExact: true },
+  ],
+  [
+    'long ago, while another lock had a waiter',
+    item(10),
+    [start({ ...waited, spans: [{ key: 'jobs/5', createRevision: 5, deleteRevision: 20 }] })],
+    { atMs: 10_000, isExact: true },
+  ],
   ['long ago, after a wait', item(10), [start(waited)], { atMs: 10_000, isExact: false }],
   [
     'before any record',
@@ -87,5 +99,6 @@ it.each([
   const messages = (async function* () {
     yield* history;
   })();
-  expect(await acquisitionOf(holder, messages)).toEqual(since);
+  const found = await findAcquisitions(new Map([['job/', holder]]), messages);
+  expect(found.get('job/')?.since).toEqual(since);
 });

@@ -1,11 +1,6 @@
-import type { CallOptions, Item } from '../kv-api.ts';
+import type { Item, RangeOptions } from '../kv-api.ts';
 import type { KvClient } from '../kv-client.ts';
 import { type LockTime, type LockTimes, queuedSince } from './lock-times.ts';
-
-const limits = {
-  /** Maximum number of keys to read from one lock's queue. */
-  queueMax: 1000,
-} as const;
 
 /** A holder or waiter of a lock, or a candidate in an election. */
 export interface QueueEntry {
@@ -37,24 +32,23 @@ export async function readLocks(
   client: Pick<KvClient, 'range'>,
   names: ReadonlySet<string>,
   times: LockTimes,
-  call: CallOptions & { readonly signal: AbortSignal },
+  read: RangeOptions,
 ): Promise<QueueEntry[]> {
-  const options = { ...call, limit: limits.queueMax, authors: true };
   const found: Omit<QueueEntry, 'since'>[] = [];
+  const holders = new Map<string, Item>();
   // Read sequentially, because the server limits concurrent range reads per user.
   for (const name of [...names].sort()) {
-    const { entries } = await client.range({ prefix: `${name}/` }, options);
+    // Keys don't sort by age, so only the whole queue shows who holds the lock.
+    const { entries } = await client.range({ prefix: `${name}/` }, { ...read, authors: true });
     const queue = entries
       .filter((entry) => entry.type === 'item')
       .sort((left, right) => left.createRevision - right.createRevision);
-    found.push(...queue.map((item, place) => ({ name, item, place })));
+    for (const [place, item] of queue.entries()) found.push({ name, item, place });
+    if (queue[0]) holders.set(`${name}/`, queue[0]);
   }
-  times.keepOnly(names);
-  return Promise.all(
-    found.map(async ({ name, item, place }) => {
-      const since =
-        place === 0 ? await times.heldSince(name, item, call.signal) : queuedSince(item);
-      return { name, item, place, since };
-    }),
-  );
+  const held = await times.read(holders, { signal: read.signal, patienceMs: read.patienceMs });
+  return found.map((one) => ({
+    ...one,
+    since: one.place === 0 ? held.get(`${one.name}/`)?.since : queuedSince(one.item),
+  }));
 }

@@ -13,7 +13,7 @@ export interface Leases {
   readonly locks: readonly LockRow[];
   /** Whether the lease list is truncated. */
   readonly hasMoreLeases: boolean;
-  /** Whether locks may be missing because there are too many leases to scan. */
+  /** Whether rows may be missing because there are too many leases to scan, or a queue is too long. */
   readonly hasMoreLocks: boolean;
 }
 

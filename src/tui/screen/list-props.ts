@@ -194,7 +194,7 @@ function viewRemarks(
     case 'leases':
       return leases?.hasMoreLeases ? [`first ${leases.leases.length}`] : [];
     case 'locks':
-      return leases?.hasMoreLocks ? ['incomplete: too many leases to scan'] : [];
+      return leases?.hasMoreLocks ? ['incomplete: too many leases or waiters'] : [];
     case 'clients':
       return clients ? [...clientsRemarks(clients), clients.isMeasuring && 'measuring'] : [];
     default:

@@ -51,3 +51,20 @@ it('finds locks through mokv and etcd leases, each held by its oldest key', asyn
   ]);
   expect(leases[0]?.expiresAtMs).toBeGreaterThanOrEqual(startedMs + 5000);
 });
+
+it('cuts a long queue after its oldest keys, and says so', async () => {
+  const { store, client } = startSource({ type: 'viewChosen', view: 'events' });
+  for (let leaseId = 1000; leaseId <= 2100; leaseId += 1) {
+    const key = `job/${leaseId}`;
+    client.keys.set(key, { ...client.put(key, ''), leaseId, createRevision: 3000 - leaseId });
+  }
+  const times = { ttlMs: 9000, expiresAtMs: 1, remainingMs: 5000 };
+  client.granted.push({ id: 1000, owner: 'ops', keysCount: 1, keys: ['job/1000'], ...times });
+  store.dispatch({ type: 'viewChosen', view: 'locks' });
+  const found = await until('the locks', () => store.getState().leases.latest?.value);
+  expect([found.locks[0]?.key, found.locks.length, found.hasMoreLocks]).toEqual([
+    'job/2100',
+    1000,
+    true,
+  ]);
+});

@@ -12,6 +12,8 @@ const limits = {
   inspectedMax: 200,
   /** Leases with more keys than this are assumed not to hold locks. */
   keysMax: 100,
+  /** Maximum number of rows for one lock, starting with its holder. */
+  queueMax: 1000,
   previewBytes: 256,
 } as const;
 
@@ -35,7 +37,9 @@ export function pollLeases(
     const names = new Set(
       inspected.flatMap(({ id, keys }) => keys.flatMap((key) => parseLockName(key, id) ?? [])),
     );
-    const contenders = await readLocks(client, names, times, { signal });
+    const read = { signal, valueBytesMax: limits.previewBytes };
+    const queued = await readLocks(client, names, times, read);
+    const contenders = queued.filter(({ place }) => place < limits.queueMax);
     // A client that joined a queue during this poll has a lease that the first list lacks.
     const isLeaseMissing = contenders.some(
       ({ item }) => item.leaseId !== 0 && !byId.has(item.leaseId),
@@ -54,7 +58,8 @@ export function pollLeases(
       }),
     );
     const hasMoreLeases = all.length === limits.leasesMax;
-    const hasMoreLocks = hasMoreLeases || small.length > inspected.length;
+    const hasMoreLocks =
+      hasMoreLeases || small.length > inspected.length || queued.length > contenders.length;
     const leases = { leases: [...byId.values()], locks, hasMoreLeases, hasMoreLocks };
     updates.add({ type: 'leases', value: leases }, 'now');
   });

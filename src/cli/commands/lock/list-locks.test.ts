@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { nodeForEachTest } from '../../../../test/support/cli/command-node.ts';
 import { commandContext } from '../../../../test/support/cli/command-run.ts';
+import { KvClient } from '../../../client/kv-client.ts';
 import { lock } from '../../../client/locks/lock.ts';
 import { parseCommand } from '../../framework/parse-command.ts';
 
@@ -38,6 +39,35 @@ it('shows a key without a lease that blocks a lock', async () => {
   await queueAsEtcd('job');
   const { locks } = JSON.parse((await node.run('lock --list -j')).stdout);
   expect(locks[0]).toMatchObject({ key: 'job/stray', position: 0, lease_id: null });
+});
+
+it('names the holder of a long queue, whose key sorts last, and lists every waiter', async () => {
+  const id = await queueAsEtcd('job');
+  await Promise.all(Array.from({ length: 1100 }, (_, at) => node.kv.set(`job/0${at}`, '')));
+  const { locks } = JSON.parse((await node.run('lock --list -j')).stdout);
+  expect(locks).toHaveLength(1101);
+  expect(locks[0]).toMatchObject({ position: 0, lease_id: `${id}` });
+});
+
+it('dates many locks with one scan of the history, which the user may only partly read', async () => {
+  const { id } = await node.kv.grantLease(3_600_000);
+  const names = ['a/1', 'a/2', 'a/3', 'z/1', 'z/2', 'z/2-b'];
+  await node.kv.set('z/2/first', '');
+  for (const name of names) await node.kv.set(`${name}/${id}`, '', { leaseId: id });
+  await node.kv.delete('z/2/first');
+  const { revision } = await node.kv.delete('a/1/absent');
+  const changes = await Array.fromAsync(node.kv.history({}, { fromRevision: revision }));
+  const [handover] = changes.flatMap((one) => (one.type === 'changes' ? one.events : []));
+  const expected = [];
+  for (const name of names) {
+    const { author } = await node.kv.get(`${name}/${id}`);
+    const start = name === 'z/2' && handover?.type === 'delete' ? handover.author : author;
+    expected.push({ name, since_ms: start?.timeMs, since_exact: true });
+  }
+  using history = vi.spyOn(KvClient.prototype, 'history');
+  const { locks } = JSON.parse((await node.runReading(['a/', 'z/'], 'lock --list -j')).stdout);
+  expect(locks).toMatchObject(expected);
+  expect(history).toHaveBeenCalledOnce();
 });
 
 it('explains an empty list only at a terminal', async () => {

@@ -42,7 +42,7 @@ export async function listLocks(run: Run, prefix: string): Promise<void> {
       const name = entry.type === 'item' && parseLockName(entry.key, entry.leaseId);
       if (name) names.add(name);
     }
-    const options = { ...call, signal: run.signal };
+    const options = { ...call, keysOnly: true };
     const entries = await readLocks(client, names, new LockTimes(client), options);
     const leases = new Map((await readLeases(client, call)).map((lease) => [lease.id, lease]));
     return entries.map((entry) => toRecord(entry, leases.get(entry.item.leaseId)));
