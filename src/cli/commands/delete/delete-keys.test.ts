@@ -25,7 +25,9 @@ it('names the missing keys among many, and can be reverted as a whole', async ()
   );
   const { stdout, stderr } = await node.run(['delete', ...names]);
   expect(stderr).toBe('mokv: 300 keys deleted; key "typo" not found\n');
-  expect(await node.run(`revert --undo ${/\d+/.exec(stdout)?.[0]} -y`)).toMatchObject({ exit: 0 });
+  expect(await node.run(`revert --whole --undo ${/\d+/.exec(stdout)?.[0]} -y`)).toMatchObject({
+    exit: 0,
+  });
   expect(await left()).toBe(300);
 });
 

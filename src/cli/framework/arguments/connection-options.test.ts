@@ -145,8 +145,7 @@ describe("the REPL's connection flags", () => {
   it('include the timeout, which also applies to exec', async () => {
     using txn = vi.spyOn(KvClient.prototype, 'txn');
     await repl('multi; get a; exec', '-e SERVER --insecure --timeout 1h');
-    const { perfDeadline = 0 } = txn.mock.calls[0]?.[1] ?? {};
-    expect(perfDeadline - performance.now()).toBeGreaterThan(3_000_000);
+    expect(txn.mock.calls[0]?.[1]).toMatchObject({ patienceMs: 3_600_000 });
   });
 });
 
