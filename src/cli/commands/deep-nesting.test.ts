@@ -32,6 +32,14 @@ it('names nesting as the reason that a stored value cannot be read', async () =>
   await expect(node.kv.json().get('deep')).rejects.toThrow(namesNesting);
 });
 
+it.each([2500, 10_000])('refuses to write a field with %i levels', async (depth) => {
+  await node.kv.set('flat', '{}');
+  await node.kv.set('deep', `{"a":1,"b":${list('1', depth)}}`);
+  const added = await node.run(['set', 'flat', '--field', 'a', '--if-absent', list('1', depth)]);
+  expect(added.stderr).toMatch(namesNesting);
+  expect((await node.run('set deep --field a 2')).stderr).toMatch(namesNesting);
+});
+
 it('names nesting as the reason that a node rejects a schema', () => {
   expect(() => compileSchema({ schema: list('1'), format: '' })).toThrow(namesNesting);
 });

@@ -95,6 +95,8 @@ export class DocumentField {
   write(input: string): Buffer {
     const { field, parent } = this;
     if (parent === undefined) throw this.notFound();
+    if (field?.kind !== 'string' && isJson(input) && !parseJsonFields(input))
+      throw this.#refusal('cannot take the new value, which is nested too deeply');
     const { wanted, spellings } =
       field && field.kind !== 'null' ? this.#typedLike(field, input) : this.#untyped(input);
     const expected = this.#path.reduceRight((child: Field, name, depth): Field => {

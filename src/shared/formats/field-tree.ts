@@ -1,8 +1,8 @@
 import { type Node, type ParseError, parseTree } from 'jsonc-parser';
 import { isAlias, isMap, isScalar, type ParsedNode } from 'yaml';
-import { isStackOverflow, MokvError } from '../errors.ts';
+import { MokvError } from '../errors.ts';
 import { positionAt, type TextPosition } from './text.ts';
-import { parseYamlDocument } from './yaml.ts';
+import { parseYamlDocument, limits as yamlLimits } from './yaml.ts';
 
 const limits = {
   /** Merge keys copy their fields, so a document could otherwise grow quadratically. */
@@ -32,13 +32,15 @@ export function parseJsonFields(text: string): Field | undefined {
     const root = parseTree(text, errors, { allowTrailingComma: true });
     return root && errors.length === 0 ? fromJson(text, root) : undefined;
   } catch (error) {
-    // The YAML parser reports the depth.
-    if (isStackOverflow(error)) return undefined;
+    // The text is nested too deeply, which the YAML parser reports.
+    if (error instanceof RangeError) return undefined;
     throw error;
   }
 }
 
-function fromJson(text: string, { type, value, offset, length, children = [] }: Node): Field {
+function fromJson(text: string, node: Node, depth = 0): Field {
+  if (depth > yamlLimits.depthMax) throw new RangeError('nested too deeply');
+  const { type, value, offset, length, children = [] } = node;
   const [start, end] = [offset, offset + length];
   if (type === 'string') return { kind: type, text: value, start, end };
   if (type !== 'object' && type !== 'array')
@@ -47,7 +49,7 @@ function fromJson(text: string, { type, value, offset, length, children = [] }: 
   let last: Field['last'];
   for (const child of children) {
     const [name, item = child] = type === 'object' ? (child.children ?? []) : [];
-    addField(fields, name?.value, fromJson(text, item));
+    addField(fields, name?.value, fromJson(text, item, depth + 1));
     last = [child.offset, item.offset + item.length];
   }
   return { kind: type === 'object' ? 'map' : 'list', text: '', fields, start, end, last };

@@ -18,7 +18,7 @@ import { invariant } from '../invariant.ts';
 import { limits as sizes } from '../keys/size-limits.ts';
 import { describeUnpairedSurrogate, positionAt, type TextPosition } from './text.ts';
 
-const limits = {
+export const limits = {
   /** Limits memory use: the syntax tree takes a few hundred bytes per token. */
   tokensMax: 20 * sizes.fileKeysMax,
   /** Maximum length of a YAML token. It fits a value of the maximum size even if every byte is escaped. */
