@@ -10,7 +10,8 @@ session.connect();
 process.once('SIGUSR2', () => {
   session.post('Profiler.enable');
   session.post('Profiler.start');
-  process.once('exit', () => {
+  // The node's own exit handler may end the process.
+  process.prependOnceListener('exit', () => {
     // A same-thread inspector session invokes the callback synchronously.
     session.post('Profiler.stop', (error, { profile }) => {
       if (error === null) writeFileSync(file, JSON.stringify(profile));
