@@ -41,15 +41,15 @@ export function knownFields<Fields extends object>(
       : findIntendedField(fields, name, checks);
     if (intended !== undefined) throw unknownFieldError(what, name, [intended], intended);
   }
-  const known: Partial<Fields> = {};
+  const known: Record<string, unknown> = {};
   for (const name in checks) {
     const value = fields[name];
     if (isAbsent(value)) continue;
     const expected = checks[name]?.(value);
     if (expected !== undefined) throw mustBe(name, expected, value);
-    Reflect.set(known, name, value);
+    known[name] = value;
   }
-  return known;
+  return known as Partial<Fields>;
 }
 
 /**
