@@ -365,6 +365,7 @@ export function toRejectionError(refusal: RaftRejection): MokvError {
       return overloadError(
         'too many writes are waiting for a quorum',
         "retry later; 'mokv status' shows whether a quorum is reachable",
+        'cluster',
       );
     case 'changeInProgress':
       return new MokvError('UNAVAILABLE', 'another configuration change is in progress', {

@@ -13,8 +13,10 @@ export const overload = 'overload';
 /** Error `reason`: the leader could not reach the node being added. */
 export const absentMember = 'absent-member';
 
-export function overloadError(message: string, hint: string): MokvError {
-  return new MokvError('RESOURCE_EXHAUSTED', message, { hint, metadata: { reason: overload } });
+/** @param scope `cluster` if every node would refuse the call */
+export function overloadError(message: string, hint: string, scope?: 'cluster'): MokvError {
+  const metadata = { reason: overload, ...(scope && { scope }) } as const;
+  return new MokvError('RESOURCE_EXHAUSTED', message, { hint, metadata });
 }
 
 /**

@@ -187,7 +187,7 @@ export class StoreQuota {
     if (this.isSet) return undefined;
     if (bytes + inFlightBytes < limits.overshoot * this.#smallest().bytes)
       return this.#checkGrowthDuringRestore(inFlightBytes);
-    return overloadError("pending writes could exceed the store's size limit", tryLater);
+    return overloadError("pending writes could exceed the store's size limit", tryLater, 'cluster');
   }
 
   #checkGrowthDuringRestore(inFlightBytes: number): MokvError | undefined {
@@ -203,6 +203,7 @@ export class StoreQuota {
       overloadError(
         `a restore in progress is using the free memory on ${budget.member}`,
         `${tryLater}; if the restore was interrupted, 'mokv leader transfer' frees that memory`,
+        'cluster',
       )
     );
   }

@@ -1,6 +1,6 @@
 import { type CallStatus, errorFromCallStatus } from '../../../api/error-status.ts';
 import { statusCodes } from '../../../api/status.ts';
-import { leaderChange } from '../../../shared/cluster/leader-errors.ts';
+import { leaderChange, overload } from '../../../shared/cluster/leader-errors.ts';
 import { type ErrorCode, MokvError } from '../../../shared/errors.ts';
 import type { CommandOutcome } from '../../kv/commands/command.ts';
 import { credentialReasons } from '../access/users/cluster-users.ts';
@@ -39,12 +39,22 @@ export function expectEtcdOutcome<Type extends CommandOutcome['type']>(
 export function toEtcdStatus(failure: CallStatus): CallStatus {
   const error = errorFromCallStatus(failure);
   const text = toEtcdMessage(error);
-  const status = statusByReason[error.metadata.reason ?? ''] ?? failure.code;
+  const status = isNodeOverload(error)
+    ? statusCodes.UNAVAILABLE
+    : (statusByReason[error.metadata.reason ?? ''] ?? failure.code);
   if (text === undefined) return { code: status, details: formatWithHint(error) };
   // Report OUTCOME_UNKNOWN as UNAVAILABLE. This is safe because etcd clients do not assume that a write failing with
   // UNAVAILABLE was not applied.
   const code = error.code === 'OUTCOME_UNKNOWN' ? statusCodes.UNAVAILABLE : status;
   return { code, details: `etcdserver: ${text}` };
+}
+
+/**
+ * Whether one node refused the call at a limit of its own, without applying it. The etcd API reports that as
+ * UNAVAILABLE, the only status on which etcd's Go client tries another node or resumes its watches.
+ */
+export function isNodeOverload(error: unknown): boolean {
+  return error instanceof MokvError && error.metadata.reason === overload && !error.metadata.scope;
 }
 
 /** Appends the hint to the message, because etcd clients display only one string. */

@@ -105,7 +105,9 @@ export class ResponseMemory implements Disposable {
     if (bytes > bytesMax && !this.#fitsProcess(bytes)) {
       queues.hugeResponses.rejections += 1;
       const message = `the response needs more than the ${formatBytes(Math.max(bytesMax, huge.bytes))} of memory available`;
-      throw overloadError(message, `${this.#fix}, or raise memory-max`);
+      // A response that is too large even without other calls would be built again in vain on each node.
+      const scope = bytes > pool.limitOf('calls') ? 'cluster' : undefined;
+      throw overloadError(message, `${this.#fix}, or raise memory-max`, scope);
     }
     huge.resize(bytes);
     return undefined;

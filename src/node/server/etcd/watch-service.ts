@@ -12,7 +12,7 @@ import type { ServedCall } from '../grpc/served-call.ts';
 import type { WatchPermit } from '../store/store-service.ts';
 import type { EventBatch } from '../watch/event-batch.ts';
 import type { Watch } from '../watch/watch.ts';
-import { formatWithHint, isCompacted, revisionError } from './errors.ts';
+import { formatWithHint, isCompacted, isNodeOverload, revisionError } from './errors.ts';
 import type { EtcdContext } from './member.ts';
 import { etcdMethod } from './method.ts';
 import { parseKey, toKeyRange } from './operations.ts';
@@ -132,6 +132,14 @@ class WatchStream {
         created: true,
       });
     } catch (error) {
+      // A canceled watch is lost, whereas the client resumes a failed stream, with all its watches, on another node.
+      if (
+        isNodeOverload(error) &&
+        this.#context.node.status().raft.configuration.servers.length > 1
+      ) {
+        this.#sendFinalProgress();
+        throw error;
+      }
       const cancelReason = formatCancelReason(error);
       this.#send({ watchId: noWatch, created: true, canceled: true, cancelReason });
     }

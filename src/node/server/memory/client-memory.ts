@@ -1,4 +1,4 @@
-import { MokvError } from '../../../shared/errors.ts';
+import { overloadError } from '../../../shared/cluster/leader-errors.ts';
 import { clientCosts } from '../../runtime/memory/budget.ts';
 import { clientOvershoot, type MemoryPool } from '../../runtime/memory/pool.ts';
 import { UserSemaphore } from './user-semaphore.ts';
@@ -140,10 +140,9 @@ export class ClientMemory {
       this.#heapBytes < levels[kind] * pool.clientHeapBytesMax;
     if (fits && (this.freeConnections + closing >= 0 || this.evictable?.evictOne())) return;
     this.rejections += 1;
-    throw new MokvError(
-      'RESOURCE_EXHAUSTED',
+    throw overloadError(
       "connections, watches and keep-alives have reached this node's memory limit",
-      { hint: 'close some of them, use another server, shrink the store, or raise memory-max' },
+      'close some of them, use another server, shrink the store, or raise memory-max',
     );
   }
 }

@@ -1,3 +1,4 @@
+import { overloadError } from '../../../shared/cluster/leader-errors.ts';
 import { MokvError } from '../../../shared/errors.ts';
 
 const limits = {
@@ -58,6 +59,10 @@ export class UserSemaphore {
       perUserMax,
       totalMax = Number.POSITIVE_INFINITY,
     } = this.#options;
+    if (this.#total >= totalMax) {
+      const hint = totalKey ? `use another server, or raise ${totalKey}` : 'use another server';
+      throw overloadError(`this node already has ${this.#total} active ${what}`, hint);
+    }
     const taken = this.#taken.get(user) ?? 0;
     if (taken >= perUserMax) {
       throw new MokvError(
@@ -65,15 +70,6 @@ export class UserSemaphore {
         `user "${user}" already has ${taken} active ${what}`,
         {
           hint: perUserKey && `close some of them, or raise ${perUserKey}`,
-        },
-      );
-    }
-    if (this.#total >= totalMax) {
-      throw new MokvError(
-        'RESOURCE_EXHAUSTED',
-        `this node already has ${this.#total} active ${what}`,
-        {
-          hint: totalKey ? `use another server, or raise ${totalKey}` : 'use another server',
         },
       );
     }

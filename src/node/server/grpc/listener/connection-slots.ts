@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
-import { MokvError } from '../../../../shared/errors.ts';
+import { overloadError } from '../../../../shared/cluster/leader-errors.ts';
+import type { MokvError } from '../../../../shared/errors.ts';
 import type { Logger } from '../../../runtime/logger.ts';
 import { openFilesMax } from '../../../runtime/open-files.ts';
 import type { ClientMemory } from '../../memory/client-memory.ts';
@@ -182,6 +183,5 @@ export function tooManyConnections({ limit, open, isMemoryLimited }: ConnectionU
   const hint = isMemoryLimited
     ? 'close unused connections, try another server, shrink the store, or raise memory-max'
     : `close unused connections, or raise ${limit} along with the node's memory and open file limit`;
-  const message = `too many connections${scope}: ${open} are open, ${cap}`;
-  return new MokvError('RESOURCE_EXHAUSTED', message, { hint });
+  return overloadError(`too many connections${scope}: ${open} are open, ${cap}`, hint);
 }

@@ -47,6 +47,7 @@ var scenarios = map[string]func(){
 	"failover":       failover,
 	"lagging":        lagging,
 	"require-leader": requireLeader,
+	"full-node":      fullNode,
 	"soak":           soak,
 	"timed-writes":   timedWrites,
 	"fleet":          fleet,
