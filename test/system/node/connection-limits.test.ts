@@ -30,7 +30,9 @@ it('reports which limit a client has hit', async () => {
     method: 'POST',
     body: '{"key":"YQ=="}',
   });
-  expect([answer.status, await answer.text()]).toEqual([429, expect.stringContaining(words)]);
+  expect([answer.status, await answer.text()]).toEqual([503, expect.stringContaining(words)]);
+  const own = await fetch(`http://${node.endpoint}/v1/keys/a`);
+  expect([own.status, await own.text()]).toEqual([429, expect.stringContaining(words)]);
   await using client = await connectClient(node.endpoint, { tls: false });
   await expect(client.set('a', 'b')).rejects.toThrow(words);
 });
