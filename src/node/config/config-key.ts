@@ -1,5 +1,6 @@
 import type { StateLimits } from '../kv/state-limits.ts';
 import type { MemoryBudget } from '../runtime/memory/budget.ts';
+import type { DetectedMemory } from '../runtime/memory/detect-memory.ts';
 import type { FleetLimits } from './fleet-limits.ts';
 import type { ValueRule } from './value-rules.ts';
 
@@ -10,7 +11,7 @@ export interface DefaultsContext {
   readonly mayBootstrap: boolean;
   /** True if the node runs without TLS and gossip-key-file is not set. */
   readonly keyless: boolean;
-  readonly memory: MemoryBudget;
+  readonly memory: MemoryBudget & DetectedMemory;
   readonly stateLimits: StateLimits;
   readonly fleet: FleetLimits;
 }

@@ -7,7 +7,9 @@ export const limitKeys = {
   'memory-max': {
     topic: 'limits',
     rule: sizeRule('256MiB', '64TiB'),
-    default: ({ memory }: DefaultsContext) => String(memory.bytes),
+    // A ulimit may leave less than the minimum, because it is reduced by what Node.js reserves (see checkUlimit).
+    default: ({ memory }: DefaultsContext) =>
+      String(Math.max(memory.bytes, memory.source === 'ulimit' ? 2 ** 28 : 0)),
     defaultHelp:
       "the container limit or the machine's memory, capped at eight times the Node.js heap",
     help: 'memory budget from which the other limits are derived; set it if the node shares its machine',

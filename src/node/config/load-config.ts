@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import { computeBudget, computeStateLimits } from '../runtime/memory/budget.ts';
+import { checkUlimit } from '../runtime/memory/check-fit.ts';
 import { detectMemory } from '../runtime/memory/detect-memory.ts';
 import { openFilesMax } from '../runtime/open-files.ts';
 import { advertisedValues, detectedAddresses, localAddressToward } from './advertised-addresses.ts';
@@ -148,6 +149,7 @@ function isSet(checked: CheckedValues, key: (typeof clusterKeys)[number]): boole
 function resolveMemory(checked: CheckedValues): Pick<NodeConfig, 'memory' | 'stateLimits'> {
   const sizeOf = (key: ConfigKeyName) => checked.get(key)?.value as number | undefined;
   const found = detectMemory(sizeOf('memory-max'));
+  checkUlimit(found);
   const unset = computeStateLimits(found);
   return {
     memory: { ...found, ...computeBudget(found) },

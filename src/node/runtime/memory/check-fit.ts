@@ -11,6 +11,8 @@ import type { DetectedMemory } from './detect-memory.ts';
 const costs = {
   idleBytes: 64 * 1024 * 1024,
   perStoredByte: 1.1,
+  /** What a node with the smallest store budget needs under load. */
+  busyBytes: 176 * 1024 * 1024,
 } as const;
 
 const fixes: Readonly<Record<DetectedMemory['source'], string>> = {
@@ -25,6 +27,13 @@ const fixes: Readonly<Record<DetectedMemory['source'], string>> = {
 /** Returns a hint for giving this node more memory. */
 export function moreMemoryHint({ source }: Pick<DetectedMemory, 'source'>): string {
   return fixes[source];
+}
+
+/** @throws CONFIG if a ulimit is so low that Node.js would abort before the store is full */
+export function checkUlimit({ source, bytes }: DetectedMemory): void {
+  if (source !== 'ulimit' || bytes >= costs.busyBytes) return;
+  const message = `ulimit -d or -v is ${formatBytes(costs.busyBytes - bytes)} too low for a node, because it also counts memory that Node.js only reserves`;
+  throw new MokvError('CONFIG', message, { hint: `${fixes.ulimit}, or use memory-max instead` });
 }
 
 /**

@@ -121,9 +121,25 @@ describe('cgroup v1', () => {
   });
 });
 
-it('honors ulimit', () => {
-  const limits = `Max data size  ${GiB}  unlimited  bytes\nMax stack size  8388608  unlimited  bytes`;
-  expect(findIn({ 'proc/self/limits': limits })).toBe('ulimit 1');
+describe('a ulimit', () => {
+  const status = 'VmSize:\t 1048576 kB\nVmData:\t  524288 kB\nRssAnon:\t   20480 kB\nThreads:\t6';
+  const maps = [
+    '7f7c18000000-7f7c180dc000 rw-p 00000000 00:00 0',
+    '7f7c180dc000-7f7c1c000000 ---p 00000000 00:00 0',
+    '7f7c20000000-7f7c20080000 rw-p 00000000 00:00 0',
+    '7f7c20080000-7f7c2ff00000 ---p 00000000 00:00 0',
+  ].join('\n');
+
+  it.each<[string, string, Files, number]>([
+    ['on data', 'data size', {}, 512],
+    ['on address space', 'address space', {}, 1024 + 4 * 64],
+    ['with few arenas', 'address space', { 'proc/self/environ': 'A=b\0MALLOC_ARENA_MAX=3' }, 1088],
+    ['without arenas', 'address space', { 'proc/self/maps': '' }, 1024],
+  ])('%s is reduced by what is or will be reserved', (_, kind, files, reservedMiB) => {
+    const limits = `Max ${kind}  ${2 * GiB}  unlimited  bytes\nMax stack size  8388608  unlimited  bytes`;
+    const own = { 'proc/self/limits': limits, 'proc/self/status': status, 'proc/self/maps': maps };
+    expect(findIn({ ...own, ...files })).toBe(`ulimit ${(2048 + 20 - 72 - reservedMiB) / 1024}`);
+  });
 });
 
 it('uses the memory of the machine without /proc', () => {

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { bytesUnderUlimits } from './ulimits.ts';
 
 export interface LinuxLimit {
   /** `container` is the process's own cgroup, which may also belong to a systemd service. */
@@ -21,14 +22,10 @@ interface Mount {
  * @param root the directory that contains `proc` and `sys`
  */
 export function readLinuxLimits(root = '/'): LinuxLimit[] {
-  const ulimits = read(root, 'proc/self/limits').matchAll(
-    /^Max (?:data size|address space) +(\d+)/gm,
-  );
+  const ulimits = bytesUnderUlimits((file) => read(root, `proc/self/${file}`));
   return [
     ...readCgroupLimits(root),
-    ...[...ulimits].map(
-      ([, bytes]): LinuxLimit => ({ source: 'ulimit', bytes: parseLimit(bytes) }),
-    ),
+    ...ulimits.map((bytes) => ({ source: 'ulimit', bytes }) as const),
   ];
 }
 

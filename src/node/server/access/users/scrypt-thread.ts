@@ -1,6 +1,9 @@
+import { scrypt as scryptInPool } from 'node:crypto';
 import { once } from 'node:events';
+import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { serialQueue } from '../../../../shared/async/serial-queue.ts';
+import { readLinuxLimits } from '../../../runtime/memory/linux-limits.ts';
 
 /**
  * Changing these parameters invalidates stored hashes (StoredSubject in log.proto). A hash costs 16 MiB and about 40
@@ -20,10 +23,17 @@ let thread: Worker | undefined;
 
 /**
  * Runs scrypt on a dedicated, lazily started thread. The allocator retains scrypt's memory per thread, so using Node's
- * four-thread pool would retain 64 MiB.
+ * four-thread pool would retain 64 MiB. A ulimit would count far more than that for the thread's reserved memory.
  */
 export function scrypt(password: string, salt: Uint8Array): Promise<Buffer> {
   return runSerially(async () => {
+    if (!thread && readLinuxLimits().some(({ source }) => source === 'ulimit'))
+      return promisify<string, Uint8Array, number, object, Buffer>(scryptInPool)(
+        password,
+        salt,
+        hashBytes,
+        cost,
+      );
     thread ??= new Worker(program, { eval: true, execArgv: [], env: {} });
     const worker = thread;
     worker.ref();
