@@ -51,3 +51,16 @@ jobs:
           node-version: 26
       - run: npm ci
       - run: npm run test:leaks
+
+  growth:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      - run: npm ci
+      - run: npm run bench:growth

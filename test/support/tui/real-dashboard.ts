@@ -1,4 +1,4 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,6 +8,7 @@ import { connect } from '../../../src/client/connect.ts';
 import type { KvClient } from '../../../src/client/kv-client.ts';
 import { currentProgram, type NodeProcess } from '../processes/mokv-process.ts';
 import { createGossipCluster, untilReady, untilVoters } from '../processes/node-clusters.ts';
+import { spawnInTerminal } from '../processes/pseudo-terminal.ts';
 
 const limits = { waitMs: 60_000 } as const;
 
@@ -59,12 +60,12 @@ export class RealDashboard implements AsyncDisposable {
   ) {
     this.screen = new headless.Terminal({ cols: columns, rows, allowProposedApi: true });
     this.#pidFile = join(home, 'top.pid');
-    const command = `stty cols ${columns} rows ${rows}; echo $$ > "$PID_FILE"; exec "$NODE" "$MOKV" top`;
+    const command = 'echo $$ > "$PID_FILE"; exec "$NODE" "$MOKV" top';
     const env = {
-      ...{ PATH: process.env.PATH, HOME: home, LANG: 'C.UTF-8', TERM: 'xterm-256color' },
+      ...{ PATH: process.env.PATH, HOME: home },
       ...{ PID_FILE: this.#pidFile, NODE: process.execPath, MOKV: currentProgram },
     };
-    this.#child = spawn('script', ['-qfc', command, '/dev/null'], { env });
+    this.#child = spawnInTerminal(command, { columns, rows, env });
     this.#child.stdout.on('data', (chunk: Buffer) => this.screen.write(chunk));
   }
 
