@@ -36,7 +36,9 @@ async function measureAll(): Promise<string> {
       });
     const first = await measure(group, chosen, directory);
     // Noise rarely hits the same job twice.
-    const second = await measure(group, first.filter(isTooSteep), directory);
+    const suspects = first.filter(isTooSteep);
+    for (const { name, mode } of suspects) process.stderr.write(`again: ${name} (${mode})\n`);
+    const second = await measure(group, suspects, directory);
     results.push(...first.filter((result) => !isTooSteep(result)), ...second);
   }
   if (results.some((result) => result.failure || isTooSteep(result))) process.exitCode = 1;

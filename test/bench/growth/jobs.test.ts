@@ -15,7 +15,7 @@ it('has a job for every command that handles many things', () => {
   const lines = jobs.map(([, { line }]) => line).join(' ');
   const withoutJob = [...commandTable, ...folderCommandTable]
     .map(({ name }) => name)
-    .filter((name) => !new RegExp(`mokv (repl -c ')?${name} `).test(lines));
+    .filter((name) => !new RegExp(`mokv (repl -c ")?${name} `).test(lines));
   expect(withoutJob.toSorted()).toEqual(ofFixedSize.toSorted());
 });
 

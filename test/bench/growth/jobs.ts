@@ -68,8 +68,8 @@ const reads: Group = {
     'export-env': job('mokv export keys/ -o env'),
     'export-sh': job('mokv export keys/ -o sh'),
     'watch-initial': job('mokv watch keys/ --initial --count $N'),
-    'repl-ls': job("mokv repl -c 'ls keys'"),
-    'repl-tree': job("mokv repl -c 'tree keys'"),
+    'repl-ls': job('mokv repl -c "ls keys"'),
+    'repl-tree': job('mokv repl -c "tree keys --limit $((2 * N))"'),
     // Completion offers only the first keys, and none if a busy machine makes it miss its short deadline.
     complete: job('until mokv __complete -- get keys/ | grep item; do :; done', prints(/item/)),
     'top-keys': dashboard('keys', /keys\//),
@@ -91,14 +91,13 @@ const writes: Group = {
     await lab.shell('mokv export keys/ > keys.ndjson');
   },
   jobs: {
-    'get-names': job('mokv get $(sed s,^,keys/, names)'),
+    'get-names': job('mokv get -j $(sed s,^,keys/, names)'),
     'exists-names': job('mokv exists $(sed s,^,keys/, names) && echo all', prints(/all/)),
     'delete-names': job('mokv delete $(sed s,^,out/, names)', emptiesOut, withOut),
     'delete-prefix': job('mokv delete --prefix out/ -y', emptiesOut, withOut),
     'delete-match': job("mokv delete --match 'out/*/host' -y", emptiesOut, withOut),
     import: job('mokv import keys.ndjson --prefix out/', fillsOut),
     batch: job('mokv batch sets', fillsOut),
-    'repl-continue': job('mokv repl --continue < sets', fillsOut),
     'diff-trees': job('mokv diff -r keys/ out/', printsAll, differs),
     copy: job('mokv copy -r keys/ out/ -y', fillsOut),
     rename: job('mokv rename -r out/a/ out/b/ -y', after('mokv list out/b/'), {
@@ -144,15 +143,14 @@ const files: Group = {
     ),
     'apply-directory': job('mokv apply folder --prefix out/ -y', fillsOut),
     'diff-file': job('mokv diff keys.yaml --prefix out/ --prune', printsAll, differs),
-    'run-variables': job('mokv run --prefix keys/ -- env'),
-    'run-files': job('mokv run --prefix keys/ --dir out/run --once', after('ls out/run/')),
     'run-loop': job('mokv run --prefix keys/ --template loop.in --once'),
     'run-conditions': job('mokv run --prefix keys/ --template ifs.in --once'),
   },
 };
 
-const transactions: Group = {
-  name: 'transactions',
+/** Jobs that are limited to some thousand things, or that cost much for each one. */
+const small: Group = {
+  name: 'small',
   usualSize: 400,
   prepare: async (lab) => {
     await fill('keys/')(lab);
@@ -164,7 +162,10 @@ const transactions: Group = {
   jobs: {
     txn: job('mokv txn txn.yaml', fillsOut),
     'repl-script': job('mokv repl < script', fillsOut),
+    'repl-continue': job('mokv repl --continue < script', fillsOut),
     'repl-multi': job('(echo multi; cat script; echo exec) | mokv repl', fillsOut),
+    'run-variables': job('mokv run --prefix keys/ -- env'),
+    'run-files': job('mokv run --prefix keys/ --dir out/run --once', after('ls out/run/')),
     'kv.txn': library('txn'),
     'kv.range': library('range'),
   },
@@ -354,6 +355,6 @@ const records: Group = {
 };
 
 export const groups: readonly Group[] = [
-  ...[reads, writes, files, transactions, changes, backups, largeValue],
+  ...[reads, writes, files, small, changes, backups, largeValue],
   ...[leases, locks, access, policy, guards, records],
 ];
