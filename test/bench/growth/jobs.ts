@@ -69,7 +69,7 @@ const reads: Group = {
     'export-sh': job('mokv export keys/ -o sh'),
     'watch-initial': job('mokv watch keys/ --initial --count $N'),
     'repl-ls': job('mokv repl -c "ls keys"'),
-    'repl-tree': job('mokv repl -c "tree keys --limit $((2 * N))"'),
+    'repl-tree': job('mokv repl -c "tree keys --limit 1000000"'),
     // Completion offers only the first keys, and none if a busy machine makes it miss its short deadline.
     complete: job('until mokv __complete -- get keys/ | grep item; do :; done', prints(/item/)),
     'top-keys': dashboard('keys', /keys\//),
