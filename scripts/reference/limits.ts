@@ -29,6 +29,7 @@ import { waitMs } from '../../src/node/server/store/timeout-queue.ts';
 import { documentCharsMax } from '../../src/shared/files/input.ts';
 import { limits as smallFiles } from '../../src/shared/files/small-file.ts';
 import { limits as text } from '../../src/shared/formats/text.ts';
+import { limits as yaml } from '../../src/shared/formats/yaml.ts';
 import { guardLimits as guards } from '../../src/shared/guards/guard.ts';
 import { schemaLimits as schemas } from '../../src/shared/guards/schema-work.ts';
 import { limits as sizes } from '../../src/shared/keys/size-limits.ts';
@@ -189,6 +190,7 @@ ${table(
     ['Line of an `import`, a `batch` or a script', characters(text.lineCharsMax)],
     ['`.properties`', characters(properties.charsMax)],
     ['TOML', characters(toml.charsMax)],
+    ['Nesting of YAML or JSON, also for `--field`', `${yaml.depthMax} levels`],
     ['Template of `mokv run`', `${number(templates.stepsMax)} tags, loop iterations and lookups`],
   ],
 )}
