@@ -1,6 +1,6 @@
 import { CommanderError } from 'commander';
 import { MokvError } from '../../shared/errors.ts';
-import type { Risk } from '../../shared/safety-checks.ts';
+import { type Risk, refusal } from '../../shared/safety-checks.ts';
 import { advice, type Hint, mokvCommand } from '../../shared/text/hint.ts';
 import {
   type CommandLine,
@@ -83,9 +83,12 @@ async function parseArguments(
   const parsed = { ...words, command, declaration, traits };
   const misuse = findMisusedFlag(words);
   if (misuse !== undefined) return { ...parsed, usageError: new MokvError('USAGE', misuse) };
-  if (!(error instanceof CommanderError))
-    return { ...parsed, error, risk: findSwallowedFlag(command, words, rest, traits) };
+  const risk = findSwallowedFlag(command, words, rest, traits);
+  if (!(error instanceof CommanderError)) return { ...parsed, error, risk };
   if (error.exitCode === 0) return { ...parsed, isHelp: true };
+  // The swallowed flag's own value is then an argument too many.
+  if (risk && error.code === 'commander.excessArguments')
+    return { ...parsed, usageError: refusal(risk) };
   const hint = error.code === 'commander.excessArguments' ? traits.excessHint?.(words) : undefined;
   return { ...parsed, usageError: toUsageError(error, path, words, hint) };
 }

@@ -56,6 +56,7 @@ describe('a harmful call', () => {
     ['set a @/dev/null --if-value 1', 'empty-input', 'set a @/dev/null --if-value 1 --allow-empty'],
     ['set a 2 -m --ttl=1h', 'flag-as-value', 'set a 2 --note=--ttl=1h'],
     ['set a 2 --if-value --prev', 'flag-as-value', 'set a 2 --if-value 1 --prev'],
+    ['set a 2 -m -c staging', 'flag-as-value', 'set a 2 --note=-c'],
     ['delete a -m -c staging', 'flag-as-value', 'delete a --note=-c'],
     ['delete a -ym -cstaging', 'flag-as-value', 'delete a -m -5'],
     ['delete a -m --help', 'flag-as-value', 'delete a --note=--help'],
