@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { clusterForEachTest } from '../../../test/support/client/client-cluster.ts';
 import type { ImportedItem } from '../kv-api.ts';
 
@@ -71,6 +71,14 @@ describe('import', () => {
     const closed = failureOf({});
     await client.close();
     expect(await closed).toBe('CANCELLED');
+  });
+
+  it('has no deadline by default', async () => {
+    const clock = vi.spyOn(performance, 'now');
+    onTestFinished(() => clock.mockRestore());
+    const onProgress = () => clock.mockReturnValue(performance.now() + 60_000);
+    const result = await context.client().import(numbered(5000), { onProgress });
+    expect(result).toMatchObject({ written: 5000 });
   });
 
   it('counts skipped duplicates in a dry run, however far apart they are', async () => {

@@ -62,11 +62,9 @@ export async function importItems(
   }: ImportOptions & CallOptions,
 ): Promise<ImportResult> {
   if (!isIterable(items)) throw mustBe('items', 'an iterable or async iterable', items);
-  // The deadline covers the whole import, while the idle timeout applies to each part.
-  const call =
-    options.patienceMs === undefined
-      ? calls.resolveLimits(options, streamTimeoutMs)
-      : withSharedDeadline(options);
+  // A deadline covers the whole import, while the idle timeout applies to each part.
+  const patienceMs = deadlineOf(options) === undefined ? streamTimeoutMs : undefined;
+  const call = withSharedDeadline({ ...options, patienceMs: options.patienceMs ?? patienceMs });
   const kind = dryRun ? callKinds.leaderQuery : callKinds.import;
   const result = { written: 0, skipped: 0, revision: 0 };
   const finished = new AbortController();

@@ -235,8 +235,8 @@ export class KeyClient {
   }
 
   /**
-   * Bulk-loads keys from an iterable, with a default timeout of 30 s. Not atomic: if the import fails, keys already
-   * written remain.
+   * Bulk-loads keys from an iterable, with a default idle timeout of 30 s. Not atomic: if the import fails, the keys
+   * before some point have been written, and no others.
    */
   import(items: ImportSource, options: ImportOptions & CallOptions = {}): Promise<ImportResult> {
     return clientCall({ method: 'import' }, options, (call) =>

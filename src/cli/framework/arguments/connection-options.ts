@@ -69,7 +69,7 @@ export function withClient<Result>(
   return withOpenClient(run, (client) => use(client, call));
 }
 
-/** Like withClient, but all calls share one deadline. For commands that poll, or that go on without a silent node. */
+/** Like withClient, but all calls share one deadline. For commands that poll, or that continue without a silent node. */
 export function withDeadline<Result>(
   run: Run<NoteOptions>,
   use: (client: KvClient, call: CallLimits) => Promise<Result>,
