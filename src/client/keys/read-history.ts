@@ -1,5 +1,6 @@
 import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
+import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
 import type {
   HistoryMessage,
@@ -71,10 +72,27 @@ async function* replay(
   until: number,
 ): AsyncGenerator<Changes, void, void> {
   if (options.fromRevision > until) return;
-  const watch = { ...options, progressIntervalMs: limits.progressMs };
-  for await (const message of watches.watch(range, watch)) {
-    if (message.type === 'changes' && message.revision <= until) yield message;
-    if (message.revision >= until) return;
+  using outage = new LinkedAbortController(options.signal);
+  let timer: NodeJS.Timeout | undefined;
+  // A watch would wait for the cluster forever. A scan without matches is silent, so only a lost connection counts.
+  const onOutOfTouch = (error: MokvError): void => {
+    if (options.patienceMs) timer = setTimeout(() => outage.abort(error), options.patienceMs);
+    options.onOutOfTouch?.(error);
+  };
+  const onInTouch = (): void => {
+    clearTimeout(timer);
+    options.onInTouch?.();
+  };
+  const watch = { ...options, progressIntervalMs: limits.progressMs, signal: outage.signal };
+  try {
+    for await (const message of watches.watch(range, { ...watch, onOutOfTouch, onInTouch })) {
+      if (message.type === 'changes' && message.revision <= until) yield message;
+      if (message.revision >= until) return;
+    }
+  } catch (error) {
+    throw outage.signal.aborted && !options.signal.aborted ? outage.signal.reason : error;
+  } finally {
+    clearTimeout(timer);
   }
 }
 

@@ -30,6 +30,15 @@ describe('a watch whose server is behind', () => {
     expect(told).toEqual(['ready']);
   });
 
+  it('fails a replay of the history that has an idle timeout', patiently, async () => {
+    context.cluster.store.put('a', '');
+    refuseWatches(context.cluster.servers);
+    const { told, listeners } = contact();
+    const history = context.client().history({}, { ...listeners, patienceMs: 1000 });
+    await expect(history.next()).rejects.toMatchObject({ code: 'NO_LEADER' });
+    expect(told).toEqual(['out']);
+  });
+
   it('discovers other servers from its only seed', async () => {
     refuseWatches([context.server(1)]);
     expect((await context.client([1]).watch({}).next()).value).toMatchObject({ type: 'created' });
