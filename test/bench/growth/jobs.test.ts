@@ -12,7 +12,7 @@ const ofFixedSize = [
 const jobs = groups.flatMap((group) => Object.entries(group.jobs));
 
 it('has a job for every command that handles many things', () => {
-  const lines = jobs.map(([, { line }]) => line).join(' ');
+  const lines = jobs.map(([, { line }]) => `${line} `).join('');
   const withoutJob = [...commandTable, ...folderCommandTable]
     .map(({ name }) => name)
     .filter((name) => !new RegExp(`mokv (repl -c ")?${name} `).test(lines));
