@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
 import { nodeFlags } from '../../src/cli/commands/shared/nodes/node-flags.ts';
 import { protoSources } from '../../src/node/server/grpc/file-descriptors.ts';
+import { lazyRootsFlags } from '../../src/shared/net/default-authorities.ts';
 import { createEntryBundle } from '../build/bundle-program.ts';
 import { collectLicenses, joinLicenses } from '../build/package-contents.ts';
 import { billOfMaterials, licenseSection, nativeComponents } from './native-components.ts';
@@ -56,7 +57,7 @@ export async function writeExecutable(
     output: resolve(path),
     disableExperimentalSEAWarning: true,
     // The heap size cannot be set from outside, so it follows the memory limit. The rest is for buffers and code.
-    execArgv: [...nodeFlags, '--max-old-space-size-percentage=75'],
+    execArgv: [...nodeFlags, ...lazyRootsFlags, '--max-old-space-size-percentage=75'],
     // NODE_OPTIONS is for the program of `mokv run`. 'cli' would take `--node-options=` out of that program's arguments.
     execArgvExtension: 'none',
     assets,

@@ -1,6 +1,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { MokvError, messageOf } from '../errors.ts';
+import { defaultAuthorities } from '../net/default-authorities.ts';
 import { shellWord } from '../text/shell-word.ts';
 
 /** PEM content and the name to use for it in errors. */
@@ -180,8 +181,9 @@ export function tlsPemsOf({ chain, key }: KeyPair): Readonly<Record<'cert' | 'ke
 /** @throws CONFIG if OpenSSL rejects the credentials, e.g. because the key is too short. */
 export function buildSecureContext(options: SecureContextOptions, certFile: string): SecureContext {
   try {
+    const ca = options.ca ?? defaultAuthorities();
     // NODE_OPTIONS can lower the default version.
-    return createSecureContext({ minVersion: 'TLSv1.2', ...options });
+    return createSecureContext({ minVersion: 'TLSv1.2', ...options, ca });
   } catch (error) {
     throw configError(`TLS cannot use ${certFile}: ${messageOf(error)}`, error);
   }

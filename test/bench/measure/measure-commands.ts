@@ -1,4 +1,6 @@
 import { spawnSync } from 'node:child_process';
+import { nodeFlags } from '../../../src/cli/commands/shared/nodes/node-flags.ts';
+import { lazyRootsFlags } from '../../../src/shared/net/default-authorities.ts';
 import { keyAt } from '../load/key-source.ts';
 import { LoadGenerator } from '../load/load-generator.ts';
 import type { Target } from '../load/plan.ts';
@@ -103,7 +105,7 @@ async function commandsOf(system: System, { directory, settings }: BenchRun): Pr
   const mokv = (title: string, ...args: string[]): Command => ({
     title,
     program: process.execPath,
-    args: [settings.program ?? mokvBinary, ...args],
+    args: [...nodeFlags, ...lazyRootsFlags, settings.program ?? mokvBinary, ...args],
     env,
   });
   const sets = Array.from({ length: 1000 }, (_, at) => `set ${keyAt(at + 1)} value\n`);

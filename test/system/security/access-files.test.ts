@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -139,6 +140,21 @@ it('the library sends a token only to a verified server, and never with a certif
   ] as object[]) {
     await expect(connect(target, wrong)).rejects.toMatchObject({ code: 'USAGE' });
   }
+});
+
+it("--cacert system trusts Node's CAs, and OpenSSL's only on request", async () => {
+  const MOKV_TOKEN = await newToken('ci');
+  const launcher = join(import.meta.dirname, '../../../bin/mokv');
+  const words = ['acl', 'whoami', '--cacert', 'system', '--timeout', '3s'];
+  const endpoint = nodes[0].endpoint;
+  const isTrusted = (variables: object): boolean => {
+    const env = { PATH: process.env.PATH, HOME: join(home, 'none'), MOKV_TOKEN, ...variables };
+    return spawnSync(launcher, [...words, '-e', endpoint], { env }).status === 0;
+  };
+  expect(isTrusted({ NODE_EXTRA_CA_CERTS: ca() })).toBe(true);
+  expect(isTrusted({ SSL_CERT_FILE: ca() })).toBe(false);
+  expect(isTrusted({ SSL_CERT_FILE: ca(), NODE_USE_SYSTEM_CA: '1' })).toBe(true);
+  expect(isTrusted({ SSL_CERT_FILE: ca(), NODE_OPTIONS: '--use-openssl-ca' })).toBe(true);
 });
 
 it('a password is typed twice, or piped', async () => {
