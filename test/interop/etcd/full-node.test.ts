@@ -12,7 +12,7 @@ describe.runIf(hasEtcdPrograms('tests with a full node'))("etcd's client", () =>
     program = await etcdProgram('clientv3');
   }, buildMs);
 
-  it('keeps its reads and watches when one of three nodes is at a limit', async () => {
+  it('keeps its reads, writes and watches when one of three nodes is at a limit', async () => {
     const limits = ['connections', 'connections-per-addr', 'watches', 'watches-per-user'];
     const flags = limits.flatMap((limit) => [`--${limit}-max`, '64']);
     const cluster = await startMokvCluster({ nodes: 3, security: 'plain' }, flags);

@@ -49,6 +49,13 @@ export function toEtcdStatus(failure: CallStatus): CallStatus {
   return { code, details: `etcdserver: ${text}` };
 }
 
+/** etcd's Go client sends a write to another node only after this exact message. */
+export function toEtcdWriteStatus(failure: CallStatus): CallStatus {
+  return errorFromCallStatus(failure).metadata.limit === 'connections'
+    ? { code: statusCodes.UNAVAILABLE, details: 'there is no connection available' }
+    : toEtcdStatus(failure);
+}
+
 /**
  * Whether one node refused the call at a limit of its own, without applying it. The etcd API reports that as
  * UNAVAILABLE, the only status on which etcd's Go client tries another node or resumes its watches.

@@ -2,7 +2,7 @@ import { type MessageType, type Method, method } from '../../../api/services.ts'
 import { bufferOf } from '../../../shared/keys/byte-string.ts';
 import { withBoundedRequest } from '../grpc/bounded-decoding.ts';
 import type { Dialect } from '../grpc/transport-call.ts';
-import { etcdError, toEtcdStatus } from './errors.ts';
+import { etcdError, toEtcdStatus, toEtcdWriteStatus } from './errors.ts';
 
 export const messageLimits = {
   /** etcd's default `--max-request-bytes`, plus overhead so that a value of that size fits. */
@@ -13,10 +13,7 @@ export const messageLimits = {
   responseBytesMax: 256 * 1024 * 1024,
 } as const;
 
-const dialect: Dialect = {
-  responseBytesMax: messageLimits.responseBytesMax,
-  translate: toEtcdStatus,
-};
+const writeMethod = /\.KV\/(Put|DeleteRange|Txn)$/;
 
 /** Defines an etcd API method. Its handler may return a pre-encoded response. */
 export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
@@ -29,7 +26,10 @@ export function etcdMethod<RequestShape, Request, ResponseShape, Response>(
   const plain = withBoundedRequest(method(path, request, response), request);
   return {
     ...plain,
-    dialect,
+    dialect: {
+      responseBytesMax: messageLimits.responseBytesMax,
+      translate: writeMethod.test(path) ? toEtcdWriteStatus : toEtcdStatus,
+    },
     requestDeserialize: (bytes) =>
       bytes.length > messageLimits.requestBytesMax
         ? etcdError('INVALID_ARGUMENT', 'request is too large')

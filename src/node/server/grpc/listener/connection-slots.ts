@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { overloadError } from '../../../../shared/cluster/leader-errors.ts';
-import type { MokvError } from '../../../../shared/errors.ts';
+import { overload } from '../../../../shared/cluster/leader-errors.ts';
+import { MokvError } from '../../../../shared/errors.ts';
 import type { Logger } from '../../../runtime/logger.ts';
 import { openFilesMax } from '../../../runtime/open-files.ts';
 import type { ClientMemory } from '../../memory/client-memory.ts';
@@ -183,5 +183,7 @@ export function tooManyConnections({ limit, open, isMemoryLimited }: ConnectionU
   const hint = isMemoryLimited
     ? 'close unused connections, try another server, shrink the store, or raise memory-max'
     : `close unused connections, or raise ${limit} along with the node's memory and open file limit`;
-  return overloadError(`too many connections${scope}: ${open} are open, ${cap}`, hint);
+  const message = `too many connections${scope}: ${open} are open, ${cap}`;
+  const metadata = { reason: overload, limit: 'connections' } as const;
+  return new MokvError('RESOURCE_EXHAUSTED', message, { hint, metadata });
 }

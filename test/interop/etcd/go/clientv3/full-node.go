@@ -36,6 +36,7 @@ func fullNode() {
 	refused := must(grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials())))
 	_, err := pb.NewKVClient(refused).Put(ctx, &pb.PutRequest{Key: []byte("refused")})
 	expect(status.Code(err) == codes.Unavailable, "a full node answered %v", err)
+	_, err = pb.NewKVClient(refused).Range(ctx, &pb.RangeRequest{Key: []byte("refused")})
 	expect(strings.Contains(err.Error(), "too many connections"), "a full node answered %v", err)
 	expect(must(filler.Get(ctx, "refused")).Count == 0, "a refused write was applied")
 	readAndWatch()
@@ -47,6 +48,8 @@ func readAndWatch() {
 	defer client.Close()
 	for range 30 {
 		must(client.Get(ctx, "watched"))
+		must(client.Put(ctx, "written", ""))
+		must(client.Txn(ctx).Then(clientv3.OpDelete("written")).Commit())
 	}
 	var watches []clientv3.WatchChan
 	for stream := range 9 {
