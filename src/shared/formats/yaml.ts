@@ -12,6 +12,7 @@ import {
   type SchemaOptions,
   visit,
   type YAMLError,
+  YAMLParseError,
 } from 'yaml';
 import { MokvError } from '../errors.ts';
 import { invariant } from '../invariant.ts';
@@ -59,7 +60,7 @@ export function parseYamlStream(
   const positionOf = (offset: number | undefined): TextPosition => positionAt(text, offset ?? 0);
   const fail: Fail = (offset, what) => createError(positionOf(offset), what);
   checkSize(text, fail);
-  const composer = new Composer({ ...options, logLevel: 'error' });
+  const composer = new Composer({ ...options, uniqueKeys: false, logLevel: 'error' });
   const parsed: ParsedYaml[] = [];
   let empty: ParsedYaml | undefined;
   for (const document of composer.compose(parseTokens(text, fail), true, text.length)) {
@@ -67,6 +68,7 @@ export function parseYamlStream(
       empty ??= { document, positionOf };
       continue;
     }
+    if (options.uniqueKeys !== false) addDuplicateErrors(document);
     const isSuspect =
       document.errors.length > 0 || (parsed.length === 0 && isScalar(document.contents));
     const mistake =
@@ -90,6 +92,22 @@ export function checkAliases(
       if (!isAlias(node)) anchors.add(node.anchor);
       else if (!anchors.has(node.source))
         throw createError(positionOf(node.range?.[0]), 'undefined alias');
+    },
+  });
+}
+
+/** The library's own search for duplicate keys takes quadratic time. */
+function addDuplicateErrors(document: Document.Parsed): void {
+  visit(document, {
+    Map(_, { items }) {
+      const seen = new Set<unknown>();
+      for (const { key } of items) {
+        if (!isScalar(key) || seen.size < seen.add(key.value).size) continue;
+        const [at = 0] = key.range ?? [];
+        document.errors.push(
+          new YAMLParseError([at, at + 1], 'DUPLICATE_KEY', 'Map keys must be unique'),
+        );
+      }
     },
   });
 }

@@ -248,7 +248,7 @@ export async function changeContexts(
     () => readContextText(path) ?? '',
     async (old) => {
       saved = parseContexts(old, place);
-      const document = parseDocument(old);
+      const document = parseDocument(old, { uniqueKeys: false });
       withAliasesExpanded(document, () => change(document, saved));
       const text = document.toString();
       remaining = parseContexts(text, place);
