@@ -64,6 +64,11 @@ describe('an edit that breaks JSON', () => {
     expect(await stored()).toBe('[2');
   });
 
+  it('is kept if the input ends at the question', async () => {
+    const { exit, stderr } = await edit('edit k', { typed: '', endsInput: true });
+    expect([exit, await stored(), await keptIn(stderr)]).toEqual([9, '[1]', '[2']);
+  });
+
   it('is kept if the question is interrupted', async () => {
     const ending = new AbortController();
     let output = { text: '' };

@@ -12,6 +12,8 @@ export interface CommandRun {
   readonly environment?: Partial<Environment>;
   /** 'terminal': a terminal without any input. */
   readonly stdin?: string | Uint8Array | 'terminal';
+  /** Ends the typed input, as Ctrl-D does. */
+  readonly endsInput?: boolean;
   /** Input that is typed at a terminal, instead of `stdin`. */
   readonly typed?: string;
   /** Whether stdout is a terminal. */
@@ -59,7 +61,7 @@ export function commandContext(argv: readonly string[] = [], options: CommandRun
     folderCommands: folderCommandTable,
     host: { name: 'shell' } as CommandContext['host'],
     environment: { ...emptyEnvironment, ...options.environment },
-    stdin: options.typed === undefined ? stdinOf(options.stdin ?? '') : terminalWith(options.typed),
+    stdin: options.typed === undefined ? stdinOf(options.stdin ?? '') : terminalWith(options),
     stdout: new Collector(options.isTerminal ?? false, options.columns ?? 80),
     stderr: new Collector(options.isStderrTty ?? false, 80),
     signal: options.signal ?? new AbortController().signal,
@@ -112,10 +114,11 @@ class Collector extends Writable implements OutputStream {
   }
 }
 
-/** Creates a fake TTY that delivers `typed` and then stays open. */
-function terminalWith(typed: string): CommandContext['stdin'] {
+/** Creates a fake TTY that delivers `typed` and then stays open, unless `endsInput` is set. */
+function terminalWith({ typed, endsInput }: CommandRun): CommandContext['stdin'] {
   const terminal = Object.assign(new PassThrough(), { isTTY: true });
   terminal.write(typed);
+  if (endsInput) terminal.end();
   return terminal;
 }
 

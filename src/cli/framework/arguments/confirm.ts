@@ -104,6 +104,7 @@ async function ask(context: CommandContext, prompt: string): Promise<string | un
   const { signal, host } = context;
   if (host.name === 'dashboard') return (await race(signal, host.ask(prompt)))?.trim();
   const { stdin, stderr } = context;
+  if (stdin.readableEnded) return undefined;
   const lines = createInterface({ input: stdin, output: stderr, terminal: false });
   try {
     const answered = new Promise<string | null>((resolve) => {
