@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { type OutputChunk, type Plugin, type RolldownBuild, rolldown } from 'rolldown';
 import { nodeFlags } from '../../src/cli/commands/shared/nodes/node-flags.ts';
 import { protoSources } from '../../src/node/server/grpc/file-descriptors.ts';
-import { lazyRootsFlags } from '../../src/shared/net/default-authorities.ts';
+import { lazyRootsFlags } from '../../src/shared/formats/default-authorities.ts';
 import { createEntryBundle } from '../build/bundle-program.ts';
 import { collectLicenses, joinLicenses } from '../build/package-contents.ts';
 import { billOfMaterials, licenseSection, nativeComponents } from './native-components.ts';

@@ -1,8 +1,8 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { MokvError, messageOf } from '../errors.ts';
-import { defaultAuthorities } from '../net/default-authorities.ts';
 import { shellWord } from '../text/shell-word.ts';
+import { defaultAuthorities } from './default-authorities.ts';
 
 /** PEM content and the name to use for it in errors. */
 export interface PemSource {

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { nodeFlags } from '../../../src/cli/commands/shared/nodes/node-flags.ts';
-import { lazyRootsFlags } from '../../../src/shared/net/default-authorities.ts';
+import { lazyRootsFlags } from '../../../src/shared/formats/default-authorities.ts';
 import { keyAt } from '../load/key-source.ts';
 import { LoadGenerator } from '../load/load-generator.ts';
 import type { Target } from '../load/plan.ts';
