@@ -86,6 +86,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
       sent += items.length;
     }
   }
+  const isRefusal = ({ metadata }: MokvError): boolean => sent === 0 && Boolean(metadata.check);
   const onProgress = (done: { readonly sent: number }): void => {
     processed = dryRun ? 0 : done.sent;
   };
@@ -97,7 +98,7 @@ async function importKeys(run: Run<typeof flags>, file: string): Promise<void> {
       const written = error instanceof MokvError ? Number(error.metadata.written) : 0;
       if (error instanceof MokvError && written > 0)
         throw wrapError(error, { message: `${error.message}; ${count(written, 'key')} imported` });
-      if (!hasCode(error, 'USAGE')) throw error;
+      if (!hasCode(error, 'USAGE') || isRefusal(error)) throw error;
       if (!reader.hasKeys) throw withApplyHint(run, error, file);
       // The client reports an error in the input only between batches, so the count is exact.
       const message = `${error.message}; ${count(processed, 'key')} imported before this error`;

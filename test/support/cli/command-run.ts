@@ -124,5 +124,9 @@ function terminalWith({ typed, endsInput }: CommandRun): CommandContext['stdin']
 
 function stdinOf(input: string | Uint8Array): CommandContext['stdin'] {
   if (input === 'terminal') return Object.assign(new PassThrough(), { isTTY: true });
-  return Readable.from([Buffer.from(input)]);
+  const [bytes, pipeBytes] = [Buffer.from(input), 64 * 1024];
+  const length = Math.max(Math.ceil(bytes.length / pipeBytes), 1);
+  return Readable.from(
+    Array.from({ length }, (_, at) => bytes.subarray(at * pipeBytes, (at + 1) * pipeBytes)),
+  );
 }

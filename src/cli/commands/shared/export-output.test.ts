@@ -61,11 +61,11 @@ describe('a failed export', () => {
 
   it('makes import report how many keys it has written from a pipe', async () => {
     const { exit, stderr } = await node.run('import - --prefix piped/', {
-      stdin: await failedExport(1500),
+      stdin: await failedExport(6000),
     });
     expect([exit, stderr]).toEqual([2, failedHere]);
-    expect(stderr).toContain('; 1024 keys imported before');
-    expect((await node.run('count piped/')).stdout).toBe('1024\n');
+    expect(stderr).toContain('; 4096 keys imported before');
+    expect((await node.run('count piped/')).stdout).toBe('4096\n');
   });
 
   it('prints only its error on a terminal', async () => {
