@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeForFile } from '../../../test/support/cli/command-node.ts';
 import { KvClient } from '../../client/kv-client.ts';
+import { MokvError } from '../../shared/errors.ts';
 
 const node = nodeForFile();
 const large = 'x'.repeat(1_000_000);
@@ -42,4 +43,14 @@ it.each([
 
 it.each(['get small', 'set a 1'])('runs 1,024 of "%s" at a time', async (line) => {
   expect(await measureWindow(Array(3000).fill(line))).toBe(1024);
+});
+
+it('stops when an outage has failed a whole window of operations', async () => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  const set = vi.spyOn(KvClient.prototype, 'set');
+  set.mockRejectedValue(new MokvError('OUTCOME_UNKNOWN', 'no response'));
+  const { exit, stderr } = await node.run('batch', { stdin: 'set a 1\n'.repeat(5000) });
+  const sent = set.mock.calls.length;
+  expect([exit, sent >= 1024 && sent <= 2048]).toEqual([7, true]);
+  expect(stderr).toContain(`line ${sent + 1} and the later ones were not executed`);
 });

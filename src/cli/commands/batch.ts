@@ -1,5 +1,6 @@
 import { inChangeset } from '../../client/keys/changeset.ts';
 import type { OperationResult } from '../../client/kv-api.ts';
+import { isOutage } from '../../client/routing/call-errors.ts';
 import { hintOf, MokvError } from '../../shared/errors.ts';
 import { malformedInputError } from '../../shared/failures.ts';
 import type { InputLine } from '../../shared/files/input.ts';
@@ -50,7 +51,8 @@ or JSON:
   {"op":"get","key":"a"}    {"op":"touch","key":"a","ttl":"1h"}
 Results are printed one per line, in input order. Operations on the same key run in order.
 A failed operation does not stop the others; the first failure determines the exit code.
-A malformed line stops the batch, but the lines before it are still executed.`,
+A malformed line stops the batch, but the lines before it are still executed. So does an outage
+that fails 1,024 operations in a row.`,
   arguments: [argument('[file]', 'file with one operation per line; reads stdin if omitted or -')],
   // One JSON document per input line.
   flags: [ifExistsFlag, noteFlag],
@@ -82,14 +84,18 @@ const limits = {
 /** Runs operations concurrently and prints their results in input order. */
 async function runBatch(run: Run<typeof ifExistsFlag>, file: string | undefined): Promise<void> {
   const printer = new ResultPrinter(run);
-  await withClient(run, async (client, given) => {
+  const stoppedAt = await withClient(run, async (client, given) => {
     // Ignore errors here: if the cluster is unavailable, each operation reports its own failure.
     const call = await inChangeset(client, given).catch(() => given);
     const open: Promise<void>[] = [];
+    const isFull = (): boolean =>
+      open.length >= limits.inFlightMax || printer.heldBytes >= limits.heldBytesMax;
     // A guarded `set` can take several RPCs, so later operations on its key must wait to stay in order.
     const guarded = new Map<string, Promise<OperationResult>>();
     try {
       for await (const line of readLines(run, file, (text) => splitText(text).open)) {
+        // Otherwise a long input would wait for one timeout after another.
+        if (printer.outagesInRow >= limits.inFlightMax) return line.number;
         const operation = parseLine(line);
         const { key } = operation;
         if (guarded.has(key)) await guarded.get(key);
@@ -99,14 +105,18 @@ async function runBatch(run: Run<typeof ifExistsFlag>, file: string | undefined)
           guarded.set(key, result);
         }
         open.push(printer.print(line, operation, result));
-        while (open.length >= limits.inFlightMax || printer.heldBytes >= limits.heldBytesMax)
-          await open.shift();
+        while (isFull()) await open.shift();
       }
+      return undefined;
     } finally {
       await printer.end();
     }
   });
   if (run.signal.aborted) throw new MokvError('CANCELLED', 'interrupted');
+  if (stoppedAt !== undefined) {
+    const message = `the cluster is unavailable, so line ${stoppedAt} and the later ones were not executed`;
+    await write(run.stderr, formatStderrMessage(message, "check 'mokv status'"));
+  }
   if (printer.firstFailure !== undefined) throw new ReportedExit(printer.firstFailure);
 }
 
@@ -160,6 +170,7 @@ class ResultPrinter {
   /** The exit code of the first operation that failed. */
   firstFailure: number | undefined;
   heldBytes = 0;
+  outagesInRow = 0;
   /** A result's size is unknown until it arrives, so assume the largest value at first, and then follow recent ones. */
   #expectedGetBytes: number = sizeLimits.valueBytesMax;
   readonly #run: Run;
@@ -202,6 +213,8 @@ class ResultPrinter {
       const decayed = Math.floor(this.#expectedGetBytes * limits.sizeDecay);
       this.#expectedGetBytes = Math.max(decayed, result.type === 'get' ? result.value.length : 0);
     }
+    const isLost = result.type === 'failure' && isOutage(result.error);
+    this.outagesInRow = isLost ? this.outagesInRow + 1 : 0;
     if (result.type === 'failure') {
       this.firstFailure ??= exitCodeOf(result.error.code, 'client');
       const hint = result.error.metadata.check && hintOf(result.error);
