@@ -33,17 +33,18 @@ it('names the missing keys among many, and can be reverted as a whole', async ()
 
 it('refuses a folder among many keys before it deletes any', async () => {
   await fill();
-  expect((await node.run(['delete', ...keys, 't'])).stderr).toContain('"t" is a folder');
+  for (const flags of [[], ['--dry-run']])
+    expect((await node.run(['delete', ...flags, ...keys, 't'])).stderr).toContain(
+      '"t" is a folder',
+    );
   expect(await left()).toBe(300);
 });
 
 it.each(['typo', 't/299'])('stops at %s with --must-exist', async (name) => {
   await fill();
-  const { exit, stderr } = await node.run([
-    'delete',
-    '--must-exist',
-    ...keys.toSpliced(200, 0, name),
-  ]);
+  const words = ['delete', '--must-exist', ...keys.toSpliced(200, 0, name)];
+  expect((await node.run([...words, '--dry-run'])).exit).toBe(3);
+  const { exit, stderr } = await node.run(words);
   expect([exit, await left()]).toEqual([3, 100]);
   expect(stderr).toContain('(200 of 301 keys were deleted before the error)');
 });

@@ -112,14 +112,21 @@ async function deleteAll(
     const { deleted, revision } = await runDelete(run, client, first, call);
     return { deleted: Number(deleted), absent: deleted ? [] : [first.key], revision };
   }
-  // With --must-exist, any missing key is an error.
-  for (const group of mustExist || ifExists ? [] : groupsOf(operations)) {
-    // Only a missing key needs the check, which costs a request per key.
-    const found = !dryRun && (await transact(client, group, { compares: group.map(exists) }, call));
+  // With --must-exist, any missing key is an error. Only a missing key needs the check, which costs a request.
+  const isChecked = !(mustExist || ifExists);
+  if (dryRun) {
+    const preview = await deleteEach(run, client, operations, call);
+    const absent = new Set(preview.absent);
+    const missing = operations.filter(({ key }) => isChecked && absent.has(key));
+    await checkDeletes(run, client, missing, call);
+    return preview;
+  }
+  for (const group of isChecked ? groupsOf(operations) : []) {
+    const found = await transact(client, group, { compares: group.map(exists) }, call);
     if (!found) await checkDeletes(run, client, group, call);
   }
-  const isGroup = operations.length > 1 && !dryRun;
-  return deleteEach(run, client, operations, isGroup ? await inChangeset(client, call) : call);
+  const write = operations.length > 1 ? await inChangeset(client, call) : call;
+  return deleteEach(run, client, operations, write);
 }
 
 async function deleteEach(
@@ -130,14 +137,17 @@ async function deleteEach(
 ): Promise<Deletions> {
   const { options } = run;
   const absent: string[] = [];
+  // A dry run still finds a key that it has already passed.
+  const passed = new Set<string>();
   let deleted = 0;
   let revision = 0;
   try {
     for await (const [key, result] of deleteInOrder(run, client, operations, call)) {
-      if (options.mustExist && !result.deleted) {
+      if (options.mustExist && (!result.deleted || (options.dryRun && passed.has(key)))) {
         const hint = await folderHint(run, client, call, { keys: [key], suggest });
         throw keysNotFound(run, 'delete', [key], hint);
       }
+      passed.add(key);
       revision = result.revision;
       if (result.deleted) deleted += 1;
       else absent.push(key);
