@@ -134,7 +134,8 @@ choose counts as a name of its own.
 
 These defaults depend on the node's memory, and \`mokv serve --check-config\` prints them. Excess lists are queued
 briefly. Otherwise, a client over a limit gets ${exhausted} or HTTP 429. In the etcd API, a limit of the
-node, unlike one of a user, gives \`UNAVAILABLE\` or HTTP 503, so that etcd's Go client tries another node.
+node, unlike one of a user, gives \`UNAVAILABLE\` or HTTP 503, so that etcd's Go client tries another node. At a
+connection limit, a write gets the only message on which it does: \`there is no connection available\`.
 
 ${clientTable()}
 

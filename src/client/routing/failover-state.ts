@@ -51,13 +51,14 @@ export function isLessInformative(
  * Whether a RESOURCE_EXHAUSTED error should fail the call instead of being retried. Reads with a deadline are retried,
  * because the condition is usually temporary (e.g. too many concurrent lists for one user). Reads without a deadline
  * fail, to avoid retrying forever. Writes also fail, because write limits are high enough that reaching one should be
- * reported.
+ * reported, except at a node's connection limit, where another node can take or forward them.
  */
 export function isFinalLimit(
-  { code }: MokvError,
+  { code, metadata }: MokvError,
   { repeat, isWatch }: CallKind,
   { perfDeadline }: CallLimits,
 ): boolean {
   if (code !== 'RESOURCE_EXHAUSTED' || isWatch) return false;
-  return repeat !== 'always' || perfDeadline === Number.POSITIVE_INFINITY;
+  const mayRetry = repeat === 'always' || metadata.limit === 'connections';
+  return !mayRetry || perfDeadline === Number.POSITIVE_INFINITY;
 }

@@ -169,6 +169,13 @@ it.each(['connects', 'answers'])(
   },
 );
 
+it('sends a write to another server if one has no room for its connection', async () => {
+  const metadata = { reason: 'overload', limit: 'connections' } as const;
+  context.cluster.leader = context.server(1);
+  context.server(0).behavior = () => new MokvError('RESOURCE_EXHAUSTED', 'full', { metadata });
+  expect(await context.client([0, 1]).set('k', 'v')).toMatchObject({ revision: 1 });
+});
+
 describe('a read whose last attempt is cut off by the deadline', () => {
   const unverified = new MokvError('UNAVAILABLE', 'cannot verify the user', { hint: 'wait' });
   const busy = new MokvError('RESOURCE_EXHAUSTED', 'too many lists', { hint: 'wait' });

@@ -34,7 +34,7 @@ it('reports which limit a client has hit', async () => {
   const own = await fetch(`http://${node.endpoint}/v1/keys/a`);
   expect([own.status, await own.text()]).toEqual([429, expect.stringContaining(words)]);
   await using client = await connectClient(node.endpoint, { tls: false });
-  await expect(client.set('a', 'b')).rejects.toThrow(words);
+  await expect(client.set('a', 'b', { timeoutMs: 1000 })).rejects.toThrow(words);
 });
 
 async function startNode(

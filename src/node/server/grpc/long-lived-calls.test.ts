@@ -187,7 +187,10 @@ describe('a client population that exhausts memory', () => {
     expect(Object.keys(keepAlives).sort()).toEqual(['answered', refusal]);
     expect(await put(await connectAs('app'))).toBe('answered');
     await connectAs('app');
-    expect(await put(await connectAs('app'))).toMatch(/the most that fit in memory.* memory-max/);
+    expect(await put(await connectAs('app'))).toBe('there is no connection available');
+    expect(await outcomeOf(watch(await connectAs('app')))).toMatch(
+      /the most that fit in memory.* memory-max/,
+    );
     expect(await put(session)).toBe('answered');
 
     cancel(watches);
