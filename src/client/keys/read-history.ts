@@ -2,6 +2,7 @@ import type { mokv } from '../../api/gen/messages.js';
 import { keysService } from '../../api/services.ts';
 import { LinkedAbortController } from '../../shared/async/abort.ts';
 import { MokvError } from '../../shared/errors.ts';
+import { timerMsMax } from '../connection/call-limits.ts';
 import type {
   HistoryMessage,
   HistoryOptions,
@@ -76,7 +77,8 @@ async function* replay(
   let timer: NodeJS.Timeout | undefined;
   // A watch would wait for the cluster forever. A scan without matches is silent, so only a lost connection counts.
   const onOutOfTouch = (error: MokvError): void => {
-    if (options.patienceMs) timer = setTimeout(() => outage.abort(error), options.patienceMs);
+    const { patienceMs = Number.POSITIVE_INFINITY } = options;
+    if (patienceMs <= timerMsMax) timer = setTimeout(() => outage.abort(error), patienceMs);
     options.onOutOfTouch?.(error);
   };
   const onInTouch = (): void => {

@@ -39,6 +39,15 @@ describe('a watch whose server is behind', () => {
     expect(told).toEqual(['out']);
   });
 
+  it('lets a replay wait if its idle timeout exceeds the longest timer', patiently, async () => {
+    context.cluster.store.put('a', '');
+    refuseWatches(context.cluster.servers);
+    const onOutOfTouch = () => refuseWatches([]);
+    const history = context.client().history({}, { onOutOfTouch, patienceMs: 2 ** 32 });
+    expect((await history.next()).value).toMatchObject({ type: 'start' });
+    await history.return();
+  });
+
   it('discovers other servers from its only seed', async () => {
     refuseWatches([context.server(1)]);
     expect((await context.client([1]).watch({}).next()).value).toMatchObject({ type: 'created' });
